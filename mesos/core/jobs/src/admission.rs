@@ -84,6 +84,7 @@ impl Scheduler {
             can_list_agents,
             "kind: a system job needs a master that lists its agents to the job server",
         )?;
+        self.check_support(&spec)?;
         self.check_against_other_jobs(&spec, allowed)?;
         Ok(spec)
     }
@@ -151,7 +152,8 @@ impl Scheduler {
             };
             require(
                 old.local_volumes().all(is_kept),
-                "volumes: the size and role of a local volume cannot change; use another path",
+                "volumes: the size and role of a local volume cannot change; to start with an empty one, give it \
+                 another id, and use --change-volumes",
             )?;
         }
         let has_data = job.instances.values().any(|instance| instance.pin.is_some());

@@ -12,8 +12,10 @@ use crate::instance::{Exit, InheritedVolumes, Key, Outcome};
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::launch::{DEFINITION_LABEL, GROUP_LABEL, RUN_TIME_LABEL, fingerprint};
+use crate::rollout::RolloutState;
 use crate::run::{Run, RunState};
 use crate::spec::Kind;
+use crate::state::Identity;
 use crate::step::Step;
 use crate::task::{Presence, Task, TaskName};
 use crate::volumes::{Home, home};
@@ -115,6 +117,7 @@ impl Job {
     /// Takes over tasks, which must be in the order of their launch.
     pub(crate) fn adopt(&mut self, tasks: Vec<Found>, inventory: &Inventory, step: &mut Step) {
         self.due = step.now;
+        self.resume_if_started_since(&tasks, step);
         let mut revisions = BTreeMap::new();
         for version in self.header.versions() {
             if let Some(fingerprint) = fingerprint(&version.spec) {
@@ -133,12 +136,18 @@ impl Job {
                 self.update(found.key, &found.status, step.now);
                 continue;
             }
-            let keeps_data = self.adopt_volumes(&found, inventory);
+            let keeps_data = self.adopt_volumes(&found, inventory, step.now);
+            if !keeps_data && self.is_rival(&found) {
+                self.add_rival(found, step);
+                continue;
+            }
+            self.remove_rival(&found.task.id);
             // A later task has used volumes elsewhere, so those of this one were released.
             let is_left_behind = !found.task.volumes.is_empty()
                 && latest_hosts.get(&found.key.index).is_some_and(|host| *host != found.task.hostname);
             if !keeps_data || is_left_behind || !self.has_place_for(&found) {
-                if found.is_live() {
+                // The comparison at the end of a wait finds the task again.
+                if found.is_live() && !step.is_holding {
                     step.kill(found.task.id.as_str().into(), Some(found.task.agent.as_str().into()));
                 }
                 continue;
@@ -157,6 +166,32 @@ impl Job {
             self.adopt_task(found, step);
         }
         self.drop_doubtful_pins(inventory, |_| true);
+    }
+
+    /// Undoes a stop that is older than a running task, which a lost entry has launched.
+    fn resume_if_started_since(&mut self, tasks: &[Found], step: &mut Step) {
+        let Some(stopped_at) = self.header.stopped_at_serial else { return };
+        if let Some(newer) = tasks.iter().find(|found| found.is_live() && found.serial > stopped_at) {
+            step.warn(format!("job '{}' is no longer stopped: task {} is newer", newer.job, newer.task.id));
+            self.begin_rollout(Goal::Run, step.now);
+            self.header.rollout.state = RolloutState::Succeeded;
+        }
+    }
+
+    /// Prepares a job from a backup whose latest task has this serial number.
+    pub(crate) fn prepare_restored(&mut self, launches: u64, now: Time) {
+        // The backups of release 0.1.2 do not say when these decisions were made.
+        if self.header.goal != Goal::Run {
+            self.header.stopped_at_serial.get_or_insert(launches);
+            self.is_changed = true;
+        }
+        for instance in self.instances.values_mut().filter(|instance| !instance.released.is_empty()) {
+            instance.released_at_serial.get_or_insert(launches);
+            instance.is_changed = true;
+        }
+        // A run that is requested from now on keeps its number.
+        self.skip_lost_runs(now, now);
+        self.has_skipped_runs = true;
     }
 
     /// Fills in the addresses of tasks whose agents were unreachable when they were adopted. Returns whether all are
@@ -214,13 +249,12 @@ impl Job {
 
     /// Ties an instance to the agent of its latest task with local volumes. Returns `false` if the task uses data that
     /// the instance has left behind.
-    fn adopt_volumes(&mut self, found: &Found, inventory: &Inventory) -> bool {
+    fn adopt_volumes(&mut self, found: &Found, inventory: &Inventory, now: Time) -> bool {
         let Found { key, task, .. } = found;
         let Some(volumes) = found.local_volumes(inventory) else { return true };
         let pin = self.pin(key.index);
         let is_elsewhere = pin.is_none_or(|pin| pin.agent != task.agent);
-        let is_released = self.released(key.index).is_some_and(|released| released.contains(&task.hostname));
-        if is_elsewhere && (is_released || self.has_newer_task(found)) {
+        if is_elsewhere && (self.has_released(found) || self.has_newer_task(found)) {
             return false;
         }
         let previous = pin.filter(|pin| is_elsewhere && pin.hostname != task.hostname);
@@ -234,9 +268,22 @@ impl Job {
         }
         if let Some(hostname) = previous_host {
             // The instance has moved, so a lost entry has released the earlier volumes.
-            self.release_host(key.index, hostname);
+            self.release_host(key.index, hostname, found.serial);
+            // That entry may have undone a release.
+            self.instances.entry(Key::permanent(key.index)).or_default().released.remove(&task.hostname);
+        }
+        if is_elsewhere {
+            self.retire_tasks_elsewhere(key.index, &task.agent, now);
         }
         true
+    }
+
+    /// Returns whether a task's volumes were released after its launch.
+    pub(crate) fn has_released(&self, found: &Found) -> bool {
+        self.instances.get(&Key::permanent(found.key.index)).is_some_and(|owner| {
+            owner.released.contains(&found.task.hostname)
+                && owner.released_at_serial.is_none_or(|serial| found.serial <= serial)
+        })
     }
 
     fn has_newer_task(&self, found: &Found) -> bool {
@@ -263,7 +310,7 @@ impl Job {
             let is_current = revision == Some(&self.header.current.revision);
             if is_current && self.spec().kind == Kind::Batch {
                 // The file was applied again, and its run is already under way.
-                unstarted.clear();
+                unstarted.retain(|run| self.is_requested(run.number));
             }
             let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
             let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
@@ -296,7 +343,7 @@ impl Job {
 
     fn add_runs_again(&mut self, runs: Vec<Run>) {
         for run in runs {
-            let number = self.header.next_run_number();
+            let number = run.number.max(self.header.next_run_number());
             if self.header.awaited_run == Some(run.number) {
                 self.header.awaited_run = Some(number);
             }
@@ -311,7 +358,7 @@ impl Job {
     pub(crate) fn skip_lost_runs(&mut self, taken_over: Time, now: Time) {
         let has_earlier_run = self.header.runs.iter().any(|run| run.time < taken_over.as_secs());
         let is_restored = has_earlier_run || self.header.scheduled_until < taken_over.as_secs();
-        if self.is_service() || !is_restored {
+        if self.is_service() || !is_restored || self.has_skipped_runs {
             return;
         }
         let requested = self.take_unstarted_runs(|run| run.time >= taken_over.as_secs());
@@ -336,9 +383,13 @@ impl Job {
         &mut self,
         listed: &BTreeSet<String>,
         inventory: &Inventory,
+        identity: &Identity,
         taken_over: Time,
     ) {
-        let exists = |task: &Task| listed.contains(&task.id) || inventory.agent(&task.agent).is_none();
+        let is_new =
+            |task: &Task| TaskName::parse(&task.id).is_some_and(|name| identity.has_launched(name.serial));
+        let exists =
+            |task: &Task| listed.contains(&task.id) || inventory.agent(&task.agent).is_none() || is_new(task);
         let runs = self.header.runs.clone();
         for run in runs.iter().filter(|run| run.is_active() && run.time < taken_over.as_secs()) {
             self.end_forgotten_run(run, exists);

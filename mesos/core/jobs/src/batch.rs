@@ -16,6 +16,8 @@ use crate::step::Step;
 
 /// The number of seconds after which a run counts as missed.
 const LATENESS_MAX: i64 = 60;
+/// The number of seconds by which the clock of an earlier leader may have been ahead without being wrong.
+const CLOCK_SKEW_MAX: i64 = 60;
 const CONCURRENT_RUNS_MAX: usize = 10;
 /// The number of runs that are listed.
 const LISTED_RUNS: usize = 20;
@@ -30,6 +32,7 @@ impl Job {
     pub(crate) fn advance_runs(&mut self, step: &mut Step) {
         // Runs that have just ended must not count as an overlap.
         self.advance_each_run(step);
+        self.correct_future_times(step.now);
         if let Some(time) = self.due_time(step) {
             self.add_scheduled_run(time, step.now);
             self.advance_each_run(step);
@@ -39,6 +42,18 @@ impl Job {
         }
         self.settle_rollout(step);
         self.forget_old_runs();
+    }
+
+    /// Drops the times that were stored under a clock that was ahead, because the schedule would wait for them.
+    pub(crate) fn correct_future_times(&mut self, now: Time) {
+        let now = now.as_secs();
+        let header = &mut self.header;
+        for time in header.last_success.iter_mut().chain([&mut header.scheduled_until]) {
+            if *time > now + CLOCK_SKEW_MAX {
+                *time = now;
+                self.is_changed = true;
+            }
+        }
     }
 
     /// Returns the run that decides the rollout.
@@ -198,6 +213,13 @@ impl Job {
     fn add_scheduled_run(&mut self, time: i64, now: Time) {
         let spec = Arc::clone(self.spec());
         let Some(schedule) = &spec.schedule else { return };
+        // A leader whose clock was behind has made a time of the past look as if it had not run.
+        let has_run = self.header.runs.iter().any(|run| run.time == time && !self.is_requested(run.number));
+        if has_run && time <= self.rollout_began.as_secs() {
+            self.header.scheduled_until = now.as_secs();
+            self.is_changed = true;
+            return;
+        }
         let state = self.initial_state(schedule, now.as_secs() - time);
         if state == RunState::Queued && schedule.overlap == Overlap::Replace {
             self.cancel_runs();

@@ -10,7 +10,7 @@ use crate::digests::Digests;
 use crate::error::{Error, require};
 use crate::header::{Goal, Pull, Version};
 use crate::instance::Key;
-use crate::inventory::Inventory;
+use crate::inventory::{Inventory, Scope};
 use crate::job::Job;
 use crate::rollout::{Rollout, RolloutState};
 use crate::run::{Parameters, RunState};
@@ -132,6 +132,7 @@ impl Scheduler {
             // The first job makes the server register, and its predecessor may have disconnected by now.
             self.verify_log();
         }
+        let serial = self.serial_of_decision(now);
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         let mut run = None;
         match change {
@@ -152,10 +153,17 @@ impl Scheduler {
             Change::Stop { purge } => {
                 job.cancel_runs();
                 job.begin_rollout(if purge { Goal::Remove } else { Goal::Stop }, now);
+                job.header.stopped_at_serial = Some(serial);
             }
-            Change::Release { instance } => job.release(instance, &self.inventory, now)?,
-            Change::Pin { instance, agent } => job.pin_by_operator(instance, &agent, &self.inventory, now)?,
+            Change::Release { instance } => job.release(instance, &self.inventory, serial, now)?,
+            Change::Pin { instance, agent } => {
+                job.pin_by_operator(instance, &agent, &self.inventory, serial, now)?
+            }
             Change::Migrate { agents } => job.evict(|agent| agents.iter().any(|id| id == agent), now),
+        }
+        if !job.rivals.is_empty() {
+            // The comparison adopts or kills those about which this change has decided.
+            self.inventory.want(Scope::Everything);
         }
         self.subscription.retry_role(&job.spec().role);
         self.agenda.record(name, job);
@@ -192,6 +200,7 @@ impl Scheduler {
                 let spec = &job.rollback_target(version)?.spec;
                 authorize_stored(spec, allowed)?;
                 self.check_volumes(spec, volumes)?;
+                self.check_support(spec)?;
                 self.check_restart_cycles(spec)?;
                 self.check_limits(spec)?;
                 Ok(Arc::clone(spec))
@@ -363,7 +372,7 @@ impl Job {
         self.begin_rollout(Goal::Run, now);
     }
 
-    fn release(&mut self, index: u32, inventory: &Inventory, now: Time) -> Result<(), Error> {
+    fn release(&mut self, index: u32, inventory: &Inventory, serial: u64, now: Time) -> Result<(), Error> {
         let hostnames = match (self.pin(index), self.home(inventory, self.spec(), index)) {
             (Some(pin), _) => vec![pin.hostname.clone()],
             (None, Home::Ambiguous(hostnames) | Home::OtherVolumes(hostnames))
@@ -378,7 +387,7 @@ impl Job {
         };
         self.leave_volumes(index)?;
         for hostname in hostnames {
-            self.release_host(index, hostname);
+            self.release_host(index, hostname, serial);
         }
         self.begin_rollout(self.header.goal, now);
         Ok(())
@@ -389,18 +398,37 @@ impl Job {
         index: u32,
         agent: &str,
         inventory: &Inventory,
+        serial: u64,
         now: Time,
     ) -> Result<(), Error> {
         let spec = Arc::clone(self.spec());
         require(spec.has_local_volumes(), "the job has no local volume")?;
         require(index < spec.count, &format!("the job has no instance {index}"))?;
         require(!agent.is_empty(), "agent: must not be empty")?;
-        let previous_host = self.pin(index).filter(|pin| pin.agent != agent).map(|pin| pin.hostname.clone());
-        self.leave_volumes(index)?;
-        if let Some(hostname) = previous_host {
-            self.release_host(index, hostname);
-        }
         let hostname = inventory.hostname(agent);
+        let prefix = format!("{}.{index}.", spec.name);
+        let has_volume =
+            inventory.volumes_with_prefix(&spec.role, &prefix).any(|(_, holder)| holder == agent);
+        require(
+            has_volume || inventory.agent(agent).is_none() || inventory.is_unsupported(),
+            &format!(
+                "{hostname} has no volume of instance {index} in role '{}'; see 'mesos volumes'",
+                spec.role
+            ),
+        )?;
+        let previous = self.pin(index).map(|pin| (&pin.agent, &pin.hostname));
+        let holders =
+            previous.into_iter().chain(self.rivals_of(index).map(|task| (&task.agent, &task.hostname)));
+        let stale_hosts: Vec<_> =
+            holders.filter(|(id, _)| *id != agent).map(|(_, host)| host.clone()).collect();
+        if self.rivals_of(index).next().is_some() {
+            self.retire_tasks_elsewhere(index, agent, now);
+        } else {
+            self.leave_volumes(index)?;
+        }
+        for host in stale_hosts {
+            self.release_host(index, host, serial);
+        }
         // The volumes must exist there, so they count as used.
         self.pin_to(index, agent, hostname).used.extend(spec.volume_ids(index));
         if let Some(owner) = self.instances.get_mut(&Key::permanent(index)) {

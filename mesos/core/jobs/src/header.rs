@@ -20,7 +20,13 @@ pub(crate) struct Header {
     pub(crate) current: Version,
     /// The other versions, oldest first.
     pub(crate) history: Vec<Version>,
+    /// In the log only: the part of the history that `downgrade` hides from older servers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) newer_history: Vec<Version>,
     pub(crate) goal: Goal,
+    /// If the job is stopped: the highest serial number at that time. Only lost entries can have launched a later task.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) stopped_at_serial: Option<u64>,
     pub(crate) rollout: Rollout,
     /// Oldest first.
     pub(crate) runs: Vec<Run>,

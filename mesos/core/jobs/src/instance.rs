@@ -39,6 +39,9 @@ pub(crate) struct Instance {
     /// The hostnames of the agents whose volumes this instance has released. Their data is stale.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) released: BTreeSet<String>,
+    /// The highest serial number at the latest release, which says nothing about a later task.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) released_at_serial: Option<u64>,
     /// The hostnames of the agents that all had this instance's volumes, until the operator selects one. The doubt
     /// remains if some of them become absent.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -186,6 +189,9 @@ impl Instance {
 
     /// Starts to stop the selected tasks. One that may have clients first leaves discovery.
     pub(crate) fn stop(&mut self, is_selected: impl Fn(&Task) -> bool, step: &mut Step) {
+        if step.is_holding {
+            return;
+        }
         for task in self.tasks.iter_mut().filter(|task| !task.is_stopping() && is_selected(task)) {
             if task.is_healthy() && !task.ports.is_empty() {
                 task.enter(Phase::Draining, step.now);
@@ -199,7 +205,9 @@ impl Instance {
     /// Stops all tasks, and gives up the missing ones, which are killed if they return.
     pub(crate) fn stop_all(&mut self, step: &mut Step) {
         self.stop(|_| true, step);
-        self.forget_missing_tasks();
+        if !step.is_holding {
+            self.forget_missing_tasks();
+        }
         self.wait = Wait::Nothing;
     }
 
@@ -222,6 +230,9 @@ impl Instance {
 
     /// Kills the tasks that have been out of discovery for `drain_delay`.
     pub(crate) fn kill_drained(&mut self, drain_delay: Duration, step: &mut Step) {
+        if step.is_holding {
+            return;
+        }
         for task in self.tasks.iter_mut().filter(|task| task.phase == Phase::Draining) {
             let drained_at = task.since + drain_delay;
             if drained_at <= step.now {

@@ -6,12 +6,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use mesos_api::v1::master::response::GetAgents;
+use mesos_api::ext::v1::AgentDirectory;
+use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
 use mesos_api::v1::master::response::get_agents::Agent;
+use mesos_api::v1::master::response::{GetAgents, GetState};
+use mesos_task_options::features::Feature;
 use stout::Time;
 
 use crate::fit::Attributes;
 use crate::scheduler::Effect;
+use crate::shortage::Misfit;
+use crate::spec::Spec;
 use crate::step::Step;
 
 /// The least time between two requests.
@@ -29,6 +34,15 @@ pub enum Scope {
     TaskIds,
     /// Also the details of those tasks.
     Everything,
+}
+
+/// The master's response.
+#[derive(Clone, Debug)]
+pub struct ClusterView {
+    /// The registered agents, and the frameworks and tasks that the scope includes.
+    pub state: GetState,
+    /// The features of those agents, and the absent ones. A master before release 0.1.3 does not have it.
+    pub directory: Option<AgentDirectory>,
 }
 
 /// Why the master has not returned an inventory.
@@ -58,6 +72,15 @@ pub(crate) struct KnownAgent {
     pub(crate) attributes: Attributes,
 }
 
+/// An agent that the master knows of, and that is not registered.
+#[derive(Debug)]
+pub(crate) struct AbsentAgent {
+    pub(crate) state: State,
+    /// Empty if it is not known.
+    pub(crate) hostname: String,
+    pub(crate) since: Option<Time>,
+}
+
 /// A persistent volume on an agent. The order of the fields allows a search by role and ID.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct KnownVolume {
@@ -77,8 +100,15 @@ pub(crate) struct Inventory {
     read_at: Option<Time>,
     agents: BTreeMap<String, KnownAgent>,
     volumes: BTreeSet<KnownVolume>,
-    /// Whether a new master still waits for agents of its registry.
-    has_absent_agents: bool,
+    absent_agents: BTreeMap<String, AbsentAgent>,
+    /// The features of the registered agents, as far as the master knows them. `None` if it does not list features.
+    features: Option<BTreeMap<String, Option<BTreeSet<Feature>>>>,
+    /// Whether the master's registry was restored a moment ago.
+    may_lack_agents: bool,
+    /// Whether the operator has decided not to wait for the absent agents.
+    are_absent_agents_given_up: bool,
+    /// A request waits for a list of agents from this time or later.
+    required_since: Option<Time>,
     /// Whether volumes may exist that the log has lost.
     is_log_incomplete: bool,
 }
@@ -97,8 +127,22 @@ impl Inventory {
         self.next_request_at = Time::EPOCH;
     }
 
+    /// Requests the agents until [`is_settled_since`](Self::is_settled_since) holds for this time.
+    pub(crate) fn require_since(&mut self, now: Time) {
+        self.required_since = Some(now);
+    }
+
+    /// Returns whether the agents have been read since a time, or cannot be read at the moment.
+    pub(crate) fn is_settled_since(&self, since: Time) -> bool {
+        self.error.is_some() || self.read_at.is_some_and(|read_at| read_at >= since)
+    }
+
     /// Sends the wanted request, unless another is in flight or was too recent.
     pub(crate) fn request(&mut self, step: &mut Step) {
+        self.required_since = self.required_since.filter(|since| !self.is_settled_since(*since));
+        if self.required_since.is_some() {
+            self.want_at_once(Scope::Agents);
+        }
         let Some(scope) = self.wanted.filter(|_| self.in_flight.is_none()) else { return };
         if step.now < self.next_request_at {
             return step.wake_at(self.next_request_at);
@@ -123,14 +167,67 @@ impl Inventory {
         self.error = Some(error);
     }
 
-    pub(crate) fn record_agents(&mut self, response: GetAgents, requested_at: Time) {
+    pub(crate) fn record_agents(
+        &mut self,
+        response: GetAgents,
+        directory: Option<AgentDirectory>,
+        requested_at: Time,
+    ) {
         self.error = None;
         self.read_at = Some(requested_at);
-        self.has_absent_agents = !response.recovered_agents.is_empty();
         self.agents.clear();
         self.volumes.clear();
         for agent in response.agents {
             self.add_agent(agent);
+        }
+        self.absent_agents.clear();
+        self.features = None;
+        self.may_lack_agents = false;
+        if let Some(directory) = directory {
+            self.record_directory(directory);
+        }
+        for info in response.recovered_agents {
+            let expected = AbsentAgent { state: State::Expected, hostname: info.hostname, since: None };
+            self.absent_agents.insert(info.id.unwrap_or_default().value, expected);
+        }
+    }
+
+    /// The directory is a response of its own, so an agent may have registered or left in between.
+    fn record_directory(&mut self, directory: AgentDirectory) {
+        self.may_lack_agents = directory.may_be_incomplete();
+        let features = self.features.insert(BTreeMap::new());
+        for agent in directory.agents {
+            let id = agent.agent_id.value.clone();
+            if agent.state() == State::Registered {
+                let is_known = agent.feature_source() != FeatureSource::None;
+                features.insert(id.clone(), is_known.then(|| Feature::parse_all(&agent.features)));
+            }
+            if !self.agents.contains_key(&id) {
+                let since = agent.since.map(|time| Time::from_nanos(time.nanoseconds));
+                let hostname = agent.hostname().to_owned();
+                self.absent_agents.insert(id, AbsentAgent { state: agent.state(), hostname, since });
+            }
+        }
+    }
+
+    /// Returns whether the features are recent enough for an instance that has been pending since then. An agent may
+    /// have been downgraded, and would ignore task options without an error.
+    pub(crate) fn knows_features(&self, spec: &Spec, pending_since: Time, now: Time) -> bool {
+        !spec.needs_task_options() || self.is_current(pending_since, now)
+    }
+
+    pub(crate) fn check_features(&self, agent: &str, required: &BTreeSet<Feature>) -> Result<(), Misfit> {
+        let Some(all) = self.features.as_ref().filter(|_| !required.is_empty() && !self.is_unsupported())
+        else {
+            return Ok(());
+        };
+        match all.get(agent) {
+            Some(Some(features)) => {
+                required.difference(features).next().map_or(Ok(()), |it| Err(Misfit::Feature(*it)))
+            }
+            // The lack of any other feature fails the launch.
+            Some(None) if !required.contains(&Feature::TaskOptions) => Ok(()),
+            Some(None) | None => Err(Misfit::FeaturesUnknown),
         }
     }
 
@@ -203,12 +300,29 @@ impl Inventory {
         self.agents.iter()
     }
 
-    pub(crate) fn has_absent_agents(&self) -> bool {
-        self.has_absent_agents
+    /// Returns whether a new master still waits for agents of its registry.
+    pub(crate) fn has_expected_agents(&self) -> bool {
+        self.absent_agents.values().any(|agent| agent.state == State::Expected)
+    }
+
+    pub(crate) fn absent_agents(&self) -> impl Iterator<Item = (&String, &AbsentAgent)> {
+        self.absent_agents.iter()
+    }
+
+    pub(crate) fn absent_agent(&self, id: &str) -> Option<&AbsentAgent> {
+        self.absent_agents.get(id)
+    }
+
+    pub(crate) fn may_lack_agents(&self) -> bool {
+        self.may_lack_agents
+    }
+
+    pub(crate) fn give_up_absent_agents(&mut self) {
+        self.are_absent_agents_given_up = true;
     }
 
     pub(crate) fn may_lack_inherited_volumes(&self) -> bool {
-        self.is_log_incomplete && self.has_absent_agents
+        self.is_log_incomplete && !self.are_absent_agents_given_up && self.has_expected_agents()
     }
 
     pub(crate) fn agent(&self, id: &str) -> Option<&KnownAgent> {

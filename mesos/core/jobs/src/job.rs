@@ -43,6 +43,10 @@ pub(crate) struct Job {
     pub(crate) launch_failures: LaunchFailures,
     /// The agents that have pulled the image since [`Header::pull`] was requested.
     pub(crate) pulled_on: BTreeSet<String>,
+    /// The late tasks whose data competes with that of their instances.
+    pub(crate) rivals: Vec<(Key, Task)>,
+    /// Whether this leader has given up the run numbers that lost entries may have used.
+    pub(crate) has_skipped_runs: bool,
 }
 
 /// Which instances a service should have.
@@ -128,6 +132,7 @@ impl Job {
         self.due = now;
         self.progress = Progress::new(now);
         self.rollout_began = now;
+        self.correct_future_times(now);
         for instance in self.instances.values_mut() {
             let missing = instance.missing.iter_mut().map(|missing| &mut missing.task);
             for task in instance.tasks.iter_mut().chain(missing) {
@@ -206,7 +211,15 @@ impl Job {
             }
             let released = std::mem::take(&mut instance.released);
             let ambiguous_on = std::mem::take(&mut instance.ambiguous_on);
-            *instance = Instance { pin, released, ambiguous_on, is_changed: true, ..Instance::default() };
+            let released_at_serial = instance.released_at_serial;
+            *instance = Instance {
+                pin,
+                released,
+                released_at_serial,
+                ambiguous_on,
+                is_changed: true,
+                ..Instance::default()
+            };
         }
     }
 }

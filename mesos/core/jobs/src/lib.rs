@@ -12,11 +12,13 @@
 //! | `update`, `missing` | what follows from a task's status |
 //! | `service`, `batch`, `rollout` | which instances need a task, which tasks stop, and whether a change has succeeded |
 //! | `system`, `canaries` | which instances a system job has, and which get a new version first |
-//! | `placement`, `volumes`, `fit` | where a task starts |
+//! | `placement`, `volumes`, `support`, `fit` | where a task starts |
 //! | `room` | whether an old task stops before its successor starts |
 //! | `launch`, `digests` | what a task runs |
 //! | `discovery`, `files` | who learns of a changed endpoint |
-//! | `recovery`, `adoption` | what happens to tasks that the log does not know |
+//! | `recovery`, `adoption`, `rivals` | what happens to tasks that the log does not know |
+//! | `awaited` | what waits for absent agents after a restore |
+//! | `purged`, `downgrade` | what the log keeps of removed jobs and earlier versions |
 //!
 //! ```
 //! use mesos_jobs::{Change, Scheduler, Spec, State};
@@ -38,12 +40,15 @@
 mod admission;
 mod adoption;
 mod agenda;
+mod awaited;
 mod batch;
 mod canaries;
 mod capacity;
 mod change;
+mod copy;
 mod digests;
 mod discovery;
+mod downgrade;
 mod error;
 mod files;
 mod fit;
@@ -56,8 +61,10 @@ mod launch_failures;
 mod missing;
 mod offers;
 mod placement;
+mod purged;
 mod reconciliation;
 mod recovery;
+mod rivals;
 mod rollout;
 mod room;
 mod run;
@@ -71,6 +78,7 @@ mod state;
 mod step;
 mod stored;
 mod subscription;
+mod support;
 mod system;
 mod task;
 mod update;
@@ -80,9 +88,10 @@ mod volumes;
 pub use admission::Permission;
 pub use capacity::Capacity;
 pub use change::{Change, Volumes};
+pub use copy::StoredJob;
 pub use discovery::Discovery;
 pub use error::{Error, ErrorCode};
-pub use inventory::{InventoryError, Scope};
+pub use inventory::{ClusterView, InventoryError, Scope};
 pub use recovery::FRAMEWORK_LABEL;
 pub use rollout::{FailedTask, Rollout, RolloutState};
 pub use run::{Parameters, Run, RunState};

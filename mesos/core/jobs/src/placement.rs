@@ -23,6 +23,10 @@ use search::{Search, Urgency};
 /// How long an instance waits for a better agent if only some agents are offered.
 const SPREAD_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// How often a pending instance asks for the features of a new agent, and of one that may be upgraded.
+const UNKNOWN_FEATURES_INTERVAL: Duration = Duration::from_secs(1);
+const MISSING_FEATURES_INTERVAL: Duration = Duration::from_secs(5);
+
 /// What the jobs share while they place their instances.
 pub(crate) struct Placement<'a> {
     pub(crate) offers: &'a mut Offers,
@@ -78,7 +82,7 @@ impl Job {
             return;
         }
         let mut shortage = std::mem::take(&mut self.shortage);
-        let mut search = Search::new(self, &version, placement.offers, &mut shortage);
+        let mut search = Search::new(self, &version, placement.offers, placement.inventory, &mut shortage);
         let definition = LazyCell::new(|| Definition::new(version.clone()));
         let spec = &version.spec;
         for &Pending { key, since, is_healthy, .. } in pending {
@@ -115,6 +119,11 @@ impl Job {
                 self.add_demand(&spec.role, if overdue_at <= step.now { overdue_at } else { since });
                 step.wake_at(overdue_at);
             }
+        }
+        if shortage.any(|misfit| *misfit == Misfit::FeaturesUnknown) {
+            placement.inventory.poll(UNKNOWN_FEATURES_INTERVAL, step);
+        } else if shortage.any(|misfit| matches!(misfit, Misfit::Feature(_))) {
+            placement.inventory.poll(MISSING_FEATURES_INTERVAL, step);
         }
         self.shortage = shortage;
     }

@@ -6,7 +6,8 @@
 //! their jobs. The leader of an intact log needs only the IDs of the tasks, which are much faster to read.
 //!
 //! A new master knows nothing of the tasks on its absent agents. If some stay absent, the leader skips the serial
-//! numbers that lost entries could have used, so that it reuses no ID and recognizes such a task later.
+//! numbers that lost entries could have used, so that it reuses no ID and recognizes such a task later. If the log is
+//! known to be behind, it also waits for them: see `awaited`.
 
 use std::time::Duration;
 
@@ -16,7 +17,7 @@ use mesos_api::v1::{self, FrameworkInfo, TaskState, TaskStatus};
 use stout::Time;
 
 use crate::adoption::Found;
-use crate::inventory::{InventoryError, Scope};
+use crate::inventory::{ClusterView, InventoryError, Scope};
 use crate::scheduler::Scheduler;
 use crate::state::Identity;
 use crate::task::{Presence, TaskName};
@@ -45,7 +46,7 @@ pub(crate) enum Verification {
     Done,
 }
 
-fn serial_beyond_earlier_tasks(now: Time) -> u64 {
+pub(crate) fn serial_beyond_earlier_tasks(now: Time) -> u64 {
     u64::try_from(now.as_secs()).unwrap_or(0).saturating_mul(SERIALS_PER_SECOND)
 }
 
@@ -63,15 +64,22 @@ impl Scheduler {
         self.inventory.want_at_once(Scope::Everything);
     }
 
-    pub(crate) fn receive_inventory(&mut self, response: Result<Box<GetState>, InventoryError>, now: Time) {
+    pub(crate) fn receive_inventory(
+        &mut self,
+        response: Result<Box<ClusterView>, InventoryError>,
+        now: Time,
+    ) {
         let Some(sent) = self.inventory.take_request() else { return };
         match response {
-            Ok(state) => {
-                let GetState { get_agents, get_frameworks, get_tasks, .. } = *state;
-                self.inventory.record_agents(get_agents.unwrap_or_default(), sent.at);
+            Ok(view) => {
+                let ClusterView { state: GetState { get_agents, get_frameworks, get_tasks, .. }, directory } =
+                    *view;
+                self.inventory.record_agents(get_agents.unwrap_or_default(), directory, sent.at);
+                self.forget_destroyed_volumes(sent.at);
                 let frameworks = get_frameworks.unwrap_or_default().frameworks;
                 let tasks = all_tasks(get_tasks.unwrap_or_default());
                 match sent.scope {
+                    Scope::Agents if self.has_news_for_wait(now) => self.inventory.want(Scope::Everything),
                     Scope::Agents => {}
                     scope if self.should_wait_for_agents(now) => self.inventory.retry_later(scope, now),
                     Scope::TaskIds => self.look_for_inherited_tasks(&tasks, now),
@@ -116,7 +124,8 @@ impl Scheduler {
 
     fn finish_verification(&mut self, now: Time) {
         let has_framework = self.state.identity.framework_id.is_some();
-        if self.verification == Verification::Pending && has_framework && self.inventory.has_absent_agents() {
+        if self.verification == Verification::Pending && has_framework && self.inventory.has_expected_agents()
+        {
             self.skip_unverified_serials(now);
         }
         self.verification = Verification::Done;
@@ -124,44 +133,64 @@ impl Scheduler {
     }
 
     fn compare_with_master(&mut self, frameworks: &[Framework], tasks: Vec<v1::Task>, now: Time) {
-        let mut is_behind = self.state.identity.is_backup;
-        let predecessor = match self.state.identity.framework_id {
-            None => self.predecessor(frameworks, &tasks),
-            Some(_) => None,
-        };
-        if let Some(id) = predecessor {
-            self.step.warn(format!("the log has no framework: taking over framework {id} and its tasks"));
-            self.state.identity.framework_id = Some(id);
-            is_behind = true;
-        }
-        let framework_id = self.state.identity.framework_id.as_ref();
-        let own = tasks.into_iter().filter(|task| Some(&task.framework_id.value) == framework_id);
-        let found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
+        let has_taken_over = self.take_over_predecessor(frameworks, &tasks, now);
         let logged = self.state.identity.clone();
-        if is_behind || found.iter().any(|task| logged.is_unaware_of(task.serial)) {
+        let own =
+            tasks.into_iter().filter(|task| Some(&task.framework_id.value) == logged.framework_id.as_ref());
+        let found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
+        let is_behind =
+            logged.is_backup || has_taken_over || found.iter().any(|task| logged.is_unaware_of(task.serial));
+        let taken_over = self.taken_over_at;
+        if is_behind {
             let latest = found.iter().map(|task| task.serial).max().unwrap_or(0);
             self.skip_lost_entries(latest, now);
-            let taken_over = self.taken_over_at;
             for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
                 job.skip_lost_runs(taken_over, now);
             }
-            let listed = found.iter().map(|found| found.task.id.clone()).collect();
-            self.collect_unclaimed(found, &logged);
+            self.begin_wait(true);
+        } else if logged.framework_id.is_none() && self.inventory.has_expected_agents() {
+            self.begin_wait(false);
+        }
+        let has_waited = self.review_wait(now);
+        let listed = found.iter().map(|found| found.task.id.clone()).collect();
+        self.collect_unclaimed(found, &logged);
+        if has_waited && self.state.identity.inherited_until > 0 {
             self.claim_tasks(now);
             for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
-                job.distrust_log(&listed, &self.inventory, taken_over);
+                job.distrust_log(&listed, &self.inventory, &self.state.identity, taken_over);
             }
-        } else {
-            self.collect_unclaimed(found, &logged);
         }
         self.finish_verification(now);
+    }
+
+    /// Continues as the framework of a lost log, if there is one. Returns whether there is.
+    fn take_over_predecessor(&mut self, frameworks: &[Framework], tasks: &[v1::Task], now: Time) -> bool {
+        let identity = &self.state.identity;
+        // A new master learns of the framework only from an agent with its tasks.
+        let is_late = identity.wait.is_some_and(|wait| !wait.is_behind);
+        if identity.framework_id.is_some() && !is_late {
+            return false;
+        }
+        let Some(id) = self.predecessor(frameworks, tasks) else { return false };
+        if self.state.identity.launches > 0 && self.state.identity.framework_id.is_some() {
+            self.step.warn(format!(
+                "framework {id} of an earlier job server has returned too late to be taken over; stop its tasks with \
+                 'mesos frameworks teardown {id}'"
+            ));
+            return false;
+        }
+        self.step.warn(format!("the log has no framework: taking over framework {id} and its tasks"));
+        if self.state.identity.framework_id.replace(id).is_some() || self.subscription.is_subscribing() {
+            self.subscription.close("taking over an earlier framework".to_owned(), now);
+        }
+        true
     }
 
     fn should_wait_for_agents(&self, now: Time) -> bool {
         let wait =
             if self.state.identity.may_be_behind() { ABSENT_AGENTS_WAIT } else { ABSENT_AGENTS_SHORT_WAIT };
         let is_early = self.verification == Verification::Pending && now < self.taken_over_at + wait;
-        is_early && self.inventory.has_absent_agents()
+        is_early && self.inventory.has_expected_agents()
     }
 
     /// Returns the ID of the abandoned job server with this name and principal. Of several, it returns the one with
@@ -172,7 +201,8 @@ impl Scheduler {
             info.labels.iter().flat_map(|labels| &labels.labels).any(|label| label.key == FRAMEWORK_LABEL)
         };
         let namesakes = frameworks.iter().filter(|Framework { framework_info: info, .. }| {
-            info.name == own.name && info.principal == own.principal && is_job_server(info)
+            let is_other = info.id.as_ref().map(|id| &id.value) != self.state.identity.framework_id.as_ref();
+            is_other && info.name == own.name && info.principal == own.principal && is_job_server(info)
         });
         // A master may not notice the loss of a machine. No other live server can have this one's address.
         let (abandoned, alive): (Vec<_>, Vec<_>) = namesakes.partition(|framework| {
@@ -217,6 +247,13 @@ impl Scheduler {
         self.step.warn("the cluster is ahead of the log: adopting the tasks that the log lacks".to_owned());
     }
 
+    /// Returns the serial number with which to record an operator's decision, so that it covers all existing tasks.
+    pub(crate) fn serial_of_decision(&self, now: Time) -> u64 {
+        let identity = &self.state.identity;
+        let may_lack_tasks = self.verification == Verification::Pending || identity.wait.is_some();
+        identity.launches.max(if may_lack_tasks { serial_beyond_earlier_tasks(now) } else { 0 })
+    }
+
     /// Sorts the inherited tasks by job. A terminated task that the log has seen end is of no interest to its job.
     fn collect_unclaimed(&mut self, found: Vec<Found>, logged: &Identity) {
         self.unclaimed.clear();
@@ -236,9 +273,11 @@ impl Scheduler {
     pub(crate) fn claim_tasks(&mut self, now: Time) {
         let claimed: Vec<_> =
             self.unclaimed.extract_if(.., |name, _| self.state.job(name).is_some()).collect();
+        let hold = self.hold();
         for (name, tasks) in claimed {
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };
             self.step.now = now;
+            self.step.is_holding = hold.applies_to(job);
             job.adopt(tasks.into_values().collect(), &self.inventory, &mut self.step);
             self.agenda.wake(&name, now);
             self.must_publish_all = true;
@@ -251,6 +290,15 @@ impl Scheduler {
         if let Some(found) = self.unclaimed.get_mut(name.job).and_then(|tasks| tasks.get_mut(&name.serial)) {
             found.status = status.clone();
             self.must_publish_all = true;
+            return Verdict::Accept;
+        }
+        if let Some(job) =
+            self.state.jobs.get_mut(name.job).filter(|job| job.has_rival(&status.task_id.value))
+        {
+            if Presence::of(status) != Presence::Live {
+                job.remove_rival(&status.task_id.value);
+                self.agenda.wake(name.job, Time::EPOCH);
+            }
             return Verdict::Accept;
         }
         if Presence::of(status) != Presence::Live || status.state() == TaskState::TaskKilling {

@@ -105,6 +105,9 @@ impl Job {
         if goal != Goal::Run {
             header.canaries = None;
         }
+        if goal == Goal::Run {
+            header.stopped_at_serial = None;
+        }
         header.goal = goal;
         header.rollout = Rollout { id: header.rollout.id + 1, ..Rollout::default() };
         header.rollback_cause = None;
@@ -154,7 +157,7 @@ impl Job {
         if !self.header.rollout.state.is_active() {
             return;
         }
-        if ready > self.progress.ready {
+        if ready > self.progress.ready || step.is_holding {
             self.progress = Progress { ready, since: step.now };
         }
         let deadline = self.progress.since + self.spec().update.timeout.0;

@@ -53,7 +53,7 @@ impl Job {
 
     pub(crate) fn make_room(&mut self, placement: &mut Placement<'_>, step: &mut Step) {
         // Without a master there are no offers, which is no reason to stop a task.
-        if !self.is_service() || !step.is_subscribed || self.demand.is_empty() {
+        if !self.is_service() || !step.is_subscribed || step.is_holding || self.demand.is_empty() {
             return;
         }
         if self.awaits_digests(&self.header.current) {
@@ -121,6 +121,12 @@ impl Job {
         let spec = self.spec();
         if self.launch_failures.count(&task.agent) > 0 {
             return Prospect::DoesNotHelp(Misfit::LaunchesFail);
+        }
+        if !placement.inventory.knows_features(spec, blocker.pending_since, now) {
+            return Prospect::NeedsInventory;
+        }
+        if let Err(misfit) = placement.inventory.check_features(&task.agent, &spec.required_features()) {
+            return Prospect::DoesNotHelp(misfit);
         }
         if let Some(limit) = spec.placement.max_per_agent
             && self.tasks().filter(|other| other.agent == task.agent && !other.is_stopping()).count()

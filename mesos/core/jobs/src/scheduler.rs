@@ -5,7 +5,6 @@ use std::mem::take;
 use std::time::Duration;
 
 use mesos_api::v1::framework_info::{Capability, capability};
-use mesos_api::v1::master::response::GetState;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{
     AgentId, ExecutorId, Filters, FrameworkId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskState,
@@ -15,15 +14,18 @@ use stout::Time;
 
 use crate::adoption::Found;
 use crate::agenda::Agenda;
+use crate::awaited::{Awaited, Hold};
+use crate::change::Change;
 use crate::discovery::Discovery;
 use crate::files::Encoded;
-use crate::inventory::{Inventory, InventoryError, Scope};
+use crate::inventory::{ClusterView, Inventory, InventoryError, Scope};
 use crate::job::Job;
 use crate::offers::{Offers, is_imminent};
 use crate::placement::Placement;
+use crate::purged::Purged;
 use crate::reconciliation::Reconciliation;
 use crate::recovery::Verification;
-use crate::state::{Entry, Identity, Record, State};
+use crate::state::{Entry, Record, State};
 use crate::step::Step;
 use crate::subscription::Subscription;
 use crate::task::{Presence, TaskName};
@@ -34,8 +36,6 @@ const FAILOVER_TIMEOUT: Duration = Duration::from_hours(365 * 24);
 const INVERSE_OFFER_FILTER: Filters = Filters { refuse_seconds: Some(60.0) };
 /// How long a failover of the master may take before the states of the jobs count as unknown.
 const DISCONNECTION_GRACE: Duration = Duration::from_secs(15);
-/// The number of purged jobs whose volumes are remembered.
-const PURGED_JOBS_MAX: usize = 10_000;
 /// The scheduler API has no error codes. Every version of Mesos reports a teardown with this text.
 const REMOVED_ERROR: &str = "has been removed";
 
@@ -63,7 +63,7 @@ pub enum Event {
     /// A message from an executor.
     Message(ExecutorId, Vec<u8>),
     /// The response to [`Effect::ReadInventory`].
-    Inventory(Result<Box<GetState>, InventoryError>),
+    Inventory(Result<Box<ClusterView>, InventoryError>),
 }
 
 /// An action for the caller of [`Scheduler::advance`].
@@ -86,6 +86,8 @@ pub enum Effect {
 pub struct Output {
     /// Append this before any effect. It is never empty if there are effects, so a deposed leader cannot act.
     pub entry: Entry,
+    /// Whether to append a [`snapshot`](Scheduler::snapshot) instead, and to truncate the log before it.
+    pub must_compact: bool,
     /// The effects, in order.
     pub effects: Vec<Effect>,
     /// When to advance again if nothing happens.
@@ -123,6 +125,8 @@ pub struct Scheduler {
     pub(crate) contact: Contact,
     pub(crate) inventory: Inventory,
     pub(crate) verification: Verification,
+    pub(crate) awaited: Awaited,
+    pub(crate) purged: Purged,
     pub(crate) reconciliation: Reconciliation,
     /// The inherited tasks that no job has adopted, by job name and serial number.
     pub(crate) unclaimed: BTreeMap<String, BTreeMap<u64, Found>>,
@@ -132,6 +136,8 @@ pub struct Scheduler {
     pub(crate) must_publish_all: bool,
     /// Collects the effects of events until the next step.
     pub(crate) step: Step,
+    /// Whether the replayed log must be replaced by a snapshot.
+    must_compact: bool,
     offers: Vec<Offer>,
     /// The agents that have been offered during this subscription.
     offered_agents: BTreeSet<AgentId>,
@@ -150,14 +156,27 @@ impl Scheduler {
         let mut agenda = Agenda::default();
         for (name, job) in &mut state.jobs {
             job.take_over(now);
+            if state.identity.is_backup && !job.header.is_purged {
+                job.prepare_restored(state.identity.launches, now);
+            }
             agenda.record(name, job);
         }
         let mut inventory = Inventory::default();
-        inventory.want(if state.identity.may_be_behind() { Scope::Everything } else { Scope::TaskIds });
+        let is_waiting = state.identity.wait.is_some();
+        inventory.want(if state.identity.may_be_behind() || is_waiting {
+            Scope::Everything
+        } else {
+            Scope::TaskIds
+        });
         if state.identity.inherited_until > 0 {
             inventory.mark_log_incomplete();
         }
+        let mut purged = Purged::default();
+        purged.watched_since = state.jobs.values().any(Job::is_purged_with_volumes).then_some(now);
         Self {
+            must_compact: state.take_superseded_records(),
+            awaited: Awaited::default(),
+            purged,
             state,
             agenda,
             framework,
@@ -220,11 +239,19 @@ impl Scheduler {
     }
 
     fn update(&mut self, status: TaskStatus, now: Time) {
-        if self.judge(&status, now) == Verdict::Kill {
+        if self.judge(&status, now) == Verdict::Kill && !self.is_held(&status.task_id.value) {
             self.step.kill(status.task_id.clone(), status.agent_id.clone());
         }
         if let TaskStatus { task_id, agent_id: Some(agent_id), uuid: Some(uuid), .. } = status {
             self.step.call(Call::acknowledge(call::Acknowledge { agent_id, task_id, uuid }));
+        }
+    }
+
+    /// Returns whether a task must not be killed, because agents are awaited.
+    fn is_held(&self, task: &str) -> bool {
+        match TaskName::parse(task).and_then(|name| self.state.job(name.job)) {
+            Some(job) => self.hold().applies_to(job),
+            None => matches!(self.hold(), Hold::AllJobs { .. }),
         }
     }
 
@@ -250,6 +277,13 @@ impl Scheduler {
 
     /// Starts again as a new framework after a teardown, which has killed all tasks.
     fn lose_framework(&mut self, error: String, now: Time) {
+        self.end_all_tasks(&error, now);
+        self.state.identity.framework_id = None;
+        self.subscription.close(error, now);
+    }
+
+    /// Records that no task runs any more, for a reason that the master cannot report.
+    pub fn end_all_tasks(&mut self, cause: &str, now: Time) {
         let instances = self.state.jobs.values().flat_map(|job| job.instances.values());
         let tasks =
             instances.flat_map(|it| it.tasks.iter().chain(it.missing.iter().map(|missing| &missing.task)));
@@ -258,15 +292,13 @@ impl Scheduler {
             let status = TaskStatus {
                 task_id: id.into(),
                 state: TaskState::TaskLost.into(),
-                message: Some(error.clone()),
+                message: Some(cause.to_owned()),
                 ..TaskStatus::default()
             };
             self.update(status, now);
         }
         self.unclaimed.clear();
         self.must_publish_all = true;
-        self.state.identity.framework_id = None;
-        self.subscription.close(error, now);
     }
 
     /// Moves services off an agent shortly before its maintenance.
@@ -299,21 +331,26 @@ impl Scheduler {
         let mut offers = self.take_offers(&step);
         let mut entry = Entry::default();
         let advanced = self.advance_jobs(&mut offers, &mut entry, &mut step);
-        self.remove_purged_jobs(&advanced, &mut entry, now);
+        self.advance_purged_jobs(&advanced, &mut entry, &mut step);
+        self.poll_awaited_agents(&mut step);
         self.announce_demand(&mut step);
         offers.respond(&mut step);
         self.deliver_endpoints(&advanced, &entry, &mut step);
         // Without jobs, a master that is absent or unreachable is of no concern.
-        if self.inventory.unavailability().is_none() || self.agenda.has_jobs() {
+        if self.inventory.unavailability().is_none()
+            || self.agenda.has_jobs()
+            || self.purged.watched_since.is_some()
+        {
             self.inventory.request(&mut step);
         }
 
         let discovery = self.discovery(&entry);
-        if !entry.is_empty() || !step.effects.is_empty() {
+        let must_compact = self.state.newer_records.are_superseded_by(&entry) | take(&mut self.must_compact);
+        if !entry.is_empty() || !step.effects.is_empty() || must_compact {
             entry.0.push(Record::Identity(self.state.identity.clone()));
         }
         let due = step.due.min(self.agenda.earliest());
-        Output { entry, effects: step.effects, due, changed_jobs: advanced, discovery }
+        Output { entry, must_compact, effects: step.effects, due, changed_jobs: advanced, discovery }
     }
 
     fn take_offers(&mut self, step: &Step) -> Offers {
@@ -332,6 +369,7 @@ impl Scheduler {
         let mut names = Vec::from_iter(names);
         // A job that has stopped a task to make room comes first, or another could take that room.
         names.sort_by_cached_key(|name| self.state.jobs.get(name).is_none_or(|job| !job.has_made_room));
+        let hold = self.hold();
         let mut placement = Placement {
             offers,
             inventory: &self.inventory,
@@ -344,9 +382,12 @@ impl Scheduler {
         for name in &names {
             let Some(job) = self.state.jobs.get_mut(name) else { continue };
             step.due = Time::MAX;
+            step.is_holding = hold.applies_to(job);
             step.needs_agents = !job.complete_addresses(placement.inventory);
             job.advance(placement.inventory, step);
-            job.record_found_volumes(placement.inventory, step.now);
+            if !step.is_holding {
+                job.record_found_volumes(placement.inventory, step.now);
+            }
             job.hold_room(&mut placement, step.now);
             job.place(&mut placement, step);
             job.make_room(&mut placement, step);
@@ -363,39 +404,6 @@ impl Scheduler {
             self.inventory.want(Scope::Agents);
         }
         names
-    }
-
-    /// Removes the purged jobs whose tasks have ended, except for the locations of their volumes.
-    fn remove_purged_jobs(&mut self, advanced: &[String], entry: &mut Entry, now: Time) {
-        let mut forgotten = Vec::new();
-        let mut has_purged = false;
-        for name in advanced {
-            let Some(job) = self.state.jobs.get_mut(name).filter(|job| job.is_ready_for_removal()) else {
-                continue;
-            };
-            self.agenda.forget(name);
-            job.purge(now);
-            has_purged = true;
-            if job.instances.is_empty() {
-                forgotten.push(name.clone());
-            } else {
-                entry.add_changes(name, job);
-            }
-        }
-        if has_purged {
-            let remembered =
-                self.state.jobs.iter().filter(|(_, job)| job.header.is_purged && !job.instances.is_empty());
-            let mut by_age: Vec<_> =
-                remembered.map(|(name, job)| (job.header.scheduled_until, name)).collect();
-            by_age.sort_unstable();
-            let surplus = by_age.len().saturating_sub(PURGED_JOBS_MAX);
-            forgotten.extend(by_age.into_iter().take(surplus).map(|(_, name)| name.clone()));
-        }
-        for name in forgotten {
-            self.state.jobs.remove(&name);
-            self.encoded_endpoints.remove(&name);
-            entry.0.push(Record::Removed(name));
-        }
     }
 
     fn announce_demand(&mut self, step: &mut Step) {
@@ -458,6 +466,25 @@ impl Scheduler {
         }
     }
 
+    /// Requests a new list of agents if the verdict on a change depends on one, and returns whether it does. Wait for
+    /// [`has_agents_since`](Self::has_agents_since) before the change.
+    pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
+        let is_needed = self.state.jobs.get(name).is_some_and(|job| match change {
+            Change::Apply { spec, .. } => job.header.is_purged || !spec.required_features().is_empty(),
+            Change::Rollback { .. } | Change::Pin { .. } => true,
+            _ => false,
+        });
+        if is_needed {
+            self.inventory.require_since(now);
+        }
+        is_needed
+    }
+
+    /// Returns whether the agents have been read since a time, or cannot be read at the moment.
+    pub fn has_agents_since(&self, time: Time) -> bool {
+        self.inventory.is_settled_since(time)
+    }
+
     /// Returns an entry that replaces all entries up to that of the latest [`advance`](Self::advance).
     pub fn snapshot(&self) -> Entry {
         self.state.snapshot(self.state.identity.clone())
@@ -468,12 +495,12 @@ impl Scheduler {
     /// # Errors
     ///
     /// Fails unless the caller may change every job, because it contains their secrets.
-    pub fn backup(&self, allowed: crate::Permission<'_>) -> Result<Entry, crate::Error> {
+    pub fn backup(&self, allowed: crate::Permission<'_>, now: Time) -> Result<Entry, crate::Error> {
         let mut specs =
             self.state.live_jobs().flat_map(|job: &Job| job.header.versions()).map(|version| &version.spec);
         if let Some(denied) = specs.find(|spec| !allowed(spec)) {
             return Err(crate::Error::Forbidden { subject: "all jobs".to_owned(), access: denied.access() });
         }
-        Ok(self.state.snapshot(Identity { is_backup: true, ..self.state.identity.clone() }))
+        Ok(self.state.to_backup(Some(now)))
     }
 }

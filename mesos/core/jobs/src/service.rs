@@ -71,6 +71,8 @@ struct Pass {
     is_subscribed: bool,
     /// Whether healthy tasks stay: the rollout of a version that has never worked has failed, or awaits its canaries.
     is_halted: bool,
+    /// Whether no update begins, because no old task could stop.
+    is_holding: bool,
     /// Whether an old task keeps running beside its ready successor, which is a canary.
     keeps_old_tasks: bool,
     /// How long all tasks must be healthy for the rollout to succeed.
@@ -88,6 +90,7 @@ impl Pass {
             now: step.now,
             is_subscribed: step.is_subscribed,
             is_halted: job.header.rollout.state == RolloutState::Failed && !is_stable,
+            is_holding: step.is_holding,
             keeps_old_tasks: job.header.canaries.is_some(),
             observation: match job.repair {
                 Some(time) => time.max(extended),
@@ -132,7 +135,9 @@ impl Pass {
             Stage::Ready => Decision::Retire,
             Stage::Starting => Decision::Keep,
             Stage::Down => Decision::Start,
-            Stage::Queued | Stage::Updating if self.is_halted && may_stay => Decision::Keep,
+            Stage::Queued | Stage::Updating if self.is_holding || self.is_halted && may_stay => {
+                Decision::Keep
+            }
             Stage::Updating => Decision::Start,
             Stage::Queued if free_slots > 0 => Decision::BeginUpdate,
             Stage::Queued => Decision::Keep,

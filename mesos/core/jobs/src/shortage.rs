@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use mesos_task_options::features::Feature;
+
 /// The number of different reasons in a description.
 const REASONS_MAX: usize = 5;
 
@@ -10,6 +12,10 @@ const REASONS_MAX: usize = 5;
 pub(crate) enum Misfit {
     #[error("attribute '{0}' is missing or different")]
     Attribute(String),
+    #[error("no {}", .0.describe())]
+    Feature(Feature),
+    #[error("the master does not know the features yet")]
+    FeaturesUnknown,
     #[error("maintenance is due")]
     Maintenance,
     #[error("new tasks are not accepted")]
@@ -47,6 +53,10 @@ impl Shortage {
 
     pub(crate) fn on(&self, agent: &str) -> Option<&Misfit> {
         self.0.get(agent)
+    }
+
+    pub(crate) fn any(&self, is_selected: impl Fn(&Misfit) -> bool) -> bool {
+        self.0.values().any(is_selected)
     }
 
     /// Returns a fixed port that some agent lacks.

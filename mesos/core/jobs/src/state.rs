@@ -5,6 +5,8 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
+use crate::awaited::StoredWait;
+use crate::downgrade::NewerRecords;
 use crate::header::Header;
 use crate::instance::{Instance, Key};
 use crate::job::Job;
@@ -15,6 +17,7 @@ use crate::spec::is_default;
 pub struct State {
     pub(crate) identity: Identity,
     pub(crate) jobs: BTreeMap<String, Job>,
+    pub(crate) newer_records: NewerRecords,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -31,6 +34,12 @@ pub(crate) struct Identity {
     /// Whether this is a backup, which the cluster has outlived.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_backup: bool,
+    /// When that backup was made, in seconds since the epoch.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) copied_at: Option<i64>,
+    /// Set while absent agents could contradict the log.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) wait: Option<StoredWait>,
 }
 
 impl Identity {
@@ -86,7 +95,7 @@ impl Entry {
     /// Adds the parts of a job that differ from the log.
     pub(crate) fn add_changes(&mut self, name: &str, job: &mut Job) {
         if std::mem::take(&mut job.is_changed) {
-            self.0.push(Record::Job(name.to_owned(), Box::new(job.header.clone())));
+            self.0.push(Record::Job(name.to_owned(), job.header.to_stored()));
         }
         let mut instances: Vec<_> = job.removed.drain(..).map(|key| (key, None)).collect();
         for (key, instance) in &mut job.instances {
@@ -109,9 +118,15 @@ impl State {
     pub fn replay(&mut self, entry: &[u8]) -> Result<(), serde_json::Error> {
         for record in serde_json::from_slice::<Vec<Record>>(entry)? {
             match record {
-                Record::Reset => *self = Self::default(),
+                // The entries before a snapshot remain until the log is truncated.
+                Record::Reset => {
+                    *self = Self { newer_records: std::mem::take(&mut self.newer_records), ..Self::default() }
+                }
                 Record::Identity(identity) => self.identity = identity,
-                Record::Job(name, header) => self.jobs.entry(name).or_default().header = *header,
+                Record::Job(name, header) => {
+                    self.newer_records.note(&name, &header);
+                    self.jobs.entry(name).or_default().header = Header::from_stored(*header);
+                }
                 Record::Instances(name, changed) => {
                     let instances = &mut self.jobs.entry(name).or_default().instances;
                     for (key, instance) in changed {
@@ -144,7 +159,7 @@ impl State {
         for (name, job) in &self.jobs {
             let instances =
                 job.instances.iter().map(|(key, instance)| (*key, Some(instance.clone()))).collect();
-            records.push(Record::Job(name.clone(), Box::new(job.header.clone())));
+            records.push(Record::Job(name.clone(), job.header.to_stored()));
             records.push(Record::Instances(name.clone(), instances));
         }
         Entry(records)

@@ -14,6 +14,8 @@ pub(crate) struct Step {
     pub(crate) is_subscribed: bool,
     /// Whether the log has been compared with the master's inventory since the takeover.
     pub(crate) is_log_verified: bool,
+    /// Whether the job that is advancing must stop no task and start none with a volume, because agents are awaited.
+    pub(crate) is_holding: bool,
     /// Whether a decision is waiting for a current list of agents.
     pub(crate) needs_agents: bool,
     pub(crate) effects: Vec<Effect>,

@@ -134,6 +134,48 @@ pub struct ServerStatus {
     pub disconnected: Option<String>,
     /// The number of running tasks of each job that the log lacks. Applying the job adopts them.
     pub unclaimed: BTreeMap<String, usize>,
+    /// What the server waits for after its log was restored or lost.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting: Option<AgentWait>,
+}
+
+/// The agents that could contradict an outdated log. Meanwhile no instance with a volume starts, and no task stops.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct AgentWait {
+    /// The absent agents.
+    pub agents: Vec<AwaitedAgent>,
+    /// Whether agents may still register that the master does not know, because its registry was restored or lost.
+    pub unknown_agents: bool,
+}
+
+/// An absent agent.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct AwaitedAgent {
+    /// Its ID.
+    pub id: String,
+    /// Its hostname, if the master or the log knows it.
+    pub hostname: Option<String>,
+}
+
+impl std::fmt::Display for AgentWait {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        const NAMED_MAX: usize = 5;
+        let named = self.agents.iter().take(NAMED_MAX);
+        let names: Vec<_> = named.map(|agent| agent.hostname.as_deref().unwrap_or(&agent.id)).collect();
+        let awaited = match self.agents.len() {
+            0 => "up to a minute for agents that the master does not know".to_owned(),
+            1 => format!("for agent {}", names.join(", ")),
+            2..=NAMED_MAX => format!("for agents {}", names.join(", ")),
+            count => format!("for agents {} and {} more", names.join(", "), count - NAMED_MAX),
+        };
+        write!(
+            f,
+            "the job log may be older than the cluster: waiting {awaited} before an instance with a volume starts or a \
+             task stops; see 'mesos agents --awaited' and 'mesos job stop-waiting'"
+        )
+    }
 }
 
 /// The details of a job.
@@ -159,6 +201,9 @@ pub struct Status {
     pub master: Option<String>,
     /// Why the server cannot follow the tasks, in which case their states may be outdated.
     pub warning: Option<String>,
+    /// The wait for absent agents, if it keeps this job from stopping tasks and from starting those with volumes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting: Option<AgentWait>,
     /// The recent runs, oldest first.
     pub runs: Vec<Run>,
     /// One row for each task, and for each instance that waits for one or has ended.

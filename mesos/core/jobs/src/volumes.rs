@@ -12,6 +12,7 @@ use crate::offers::{Offered, Offers};
 use crate::placement::{Placement, Target};
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
+use crate::task::{Phase, Task};
 
 /// Where the local volumes of an instance are, if the log does not say.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,11 +53,24 @@ impl Job {
         })
     }
 
-    /// Marks an instance's volumes on a host as stale.
-    pub(crate) fn release_host(&mut self, index: u32, hostname: String) {
+    /// Marks an instance's volumes on a host as stale, with their tasks up to a serial number.
+    pub(crate) fn release_host(&mut self, index: u32, hostname: String, serial: u64) {
         let owner = self.instances.entry(Key::permanent(index)).or_default();
         owner.released.insert(hostname);
+        owner.released_at_serial = owner.released_at_serial.max(Some(serial));
         owner.is_changed = true;
+    }
+
+    /// Takes the tasks that use other volumes than the instance's out of discovery, after which they are killed.
+    pub(crate) fn retire_tasks_elsewhere(&mut self, index: u32, agent: &str, now: Time) {
+        for (_, instance) in self.instances.iter_mut().filter(|(key, _)| key.index == index) {
+            let is_elsewhere = |task: &Task| task.agent != agent && !task.volumes.is_empty();
+            for task in instance.tasks.iter_mut().filter(|task| is_elsewhere(task) && !task.is_stopping()) {
+                task.enter(Phase::Draining, now);
+            }
+            instance.missing.retain(|missing| !is_elsewhere(&missing.task));
+            instance.is_changed = true;
+        }
     }
 
     /// Returns the offers on which a pending instance may start, or `None` if it must wait for its volumes.
@@ -71,10 +85,14 @@ impl Job {
         if self.inherited_conflict(key.index, spec).is_some() {
             return None;
         }
-        if self.has_exclusive_task(key, spec) {
+        if self.has_exclusive_task(key, spec) || step.is_holding && spec.is_stateful() {
             return None;
         }
         let Placement { offers, inventory, .. } = placement;
+        if !inventory.knows_features(spec, since, step.now) {
+            step.needs_agents = true;
+            return None;
+        }
         if spec.kind == Kind::System {
             let agent = self.instances.get(&key)?.agent.as_ref()?;
             return offers.position(agent, &spec.role).map(Target::Required);

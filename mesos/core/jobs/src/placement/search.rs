@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::fit::{Claim, Request};
 use crate::header::Version;
+use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::offers::Offers;
 use crate::shortage::{Misfit, Shortage};
@@ -57,7 +58,13 @@ pub(super) struct Search {
 }
 
 impl Search {
-    pub(super) fn new(job: &Job, version: &Version, offers: &Offers, shortage: &mut Shortage) -> Self {
+    pub(super) fn new(
+        job: &Job,
+        version: &Version,
+        offers: &Offers,
+        inventory: &Inventory,
+        shortage: &mut Shortage,
+    ) -> Self {
         if offers.is_empty() {
             return Self::default();
         }
@@ -72,8 +79,12 @@ impl Search {
             }
         }
         let mut in_maintenance = BTreeSet::new();
+        let features = version.spec.required_features();
         for (position, offered) in offers.to_role(&version.spec.role) {
-            let group = match offered.attributes.group(&version.spec) {
+            let group = offered.attributes.group(&version.spec);
+            let group = match group
+                .and_then(|group| inventory.check_features(&offered.agent, &features).map(|()| group))
+            {
                 Ok(group) => group,
                 Err(misfit) => {
                     shortage.add(&offered.agent, misfit);

@@ -108,7 +108,6 @@ fn from_json(text: &str) -> Result<Spec, Problem> {
         .map_err(|error| Problem::new(error.path().to_string().trim_matches('.'), message(error.inner())))?;
     normalize_line_endings(&mut spec);
     spec.validate()?;
-    spec.validate_shell_variables()?;
     Ok(spec)
 }
 

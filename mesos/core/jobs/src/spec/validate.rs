@@ -45,7 +45,7 @@ pub(super) fn require(holds: bool, field: &str, text: &str) -> Result<(), Proble
 }
 
 /// Returns whether every shell passes a variable with this name on to programs.
-fn is_shell_variable(name: &str) -> bool {
+pub(super) fn is_shell_variable(name: &str) -> bool {
     let starts_with_digit = name.starts_with(|first: char| first.is_ascii_digit());
     !starts_with_digit && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_')
 }
@@ -98,7 +98,12 @@ fn may_be_empty(field: &str) -> bool {
 }
 
 impl Spec {
-    pub(crate) fn validate(&self) -> Result<(), Problem> {
+    /// Checks the definition by itself.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first problem.
+    pub fn validate(&self) -> Result<(), Problem> {
         require(!self.name.is_empty(), "name", "is required")?;
         require(is_name(&self.name), "name", NAME)?;
         require(self.count <= INSTANCES_MAX, "count", &format!("must be at most {INSTANCES_MAX}"))?;
@@ -139,24 +144,6 @@ impl Spec {
         for (prefix, program) in self.programs() {
             if let Err((field, error)) = self.expand_sample(program, parameters) {
                 return Err(Problem::new(prefix + &field, error.to_string()));
-            }
-        }
-        Ok(())
-    }
-
-    /// Rejects variables that `command` would not receive. Stored jobs may have them, so only files are checked.
-    pub(super) fn validate_shell_variables(&self) -> Result<(), Problem> {
-        const DROPPED: &str = "a shell drops variables whose names are not letters, digits and '_': rename it, or \
-                               start the program with 'args' instead of 'command'";
-        for (prefix, program) in self.programs().filter(|(_, program)| program.command.is_some()) {
-            for name in self.env.keys() {
-                require(is_shell_variable(name), &format!("env.{name}"), DROPPED)?;
-            }
-            for name in self.secrets.keys() {
-                require(is_shell_variable(name), &format!("secrets.{name}"), DROPPED)?;
-            }
-            for name in program.own_env.into_iter().flat_map(BTreeMap::keys) {
-                require(is_shell_variable(name), &format!("{prefix}env.{name}"), DROPPED)?;
             }
         }
         Ok(())

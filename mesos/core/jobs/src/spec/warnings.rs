@@ -1,5 +1,8 @@
 //! Settings that are valid, but often do not do what their author expects.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::validate::is_shell_variable;
 use super::variables::port_variable;
 use super::{OnChange, Spec};
 
@@ -12,7 +15,27 @@ impl Spec {
         let mut warnings = self.relative_paths();
         warnings.extend(self.signal_to_shell());
         warnings.extend(self.unexpanded_port());
+        warnings.extend(self.dropped_variables());
         warnings
+    }
+
+    /// Returns a warning about the variables that a shell may not pass on.
+    pub fn dropped_variables(&self) -> Option<String> {
+        let mut names = BTreeSet::new();
+        for (_, program) in self.programs().filter(|(_, program)| program.command.is_some()) {
+            let own = program.own_env.into_iter().flat_map(BTreeMap::keys);
+            names.extend(
+                self.env.keys().chain(self.secrets.keys()).chain(own).filter(|it| !is_shell_variable(it)),
+            );
+        }
+        let names: Vec<_> = names.into_iter().map(|name| format!("'{}'", name.escape_debug())).collect();
+        (!names.is_empty()).then(|| {
+            format!(
+                "the shell of 'command' may drop {}, as dash does with names that are not letters, digits and '_': \
+                 start the program with 'args'",
+                names.join(", ")
+            )
+        })
     }
 
     fn relative_paths(&self) -> Vec<String> {

@@ -49,6 +49,24 @@ impl InstanceStatus {
     }
 }
 
+impl Job {
+    pub(super) fn rival_rows(&self) -> impl Iterator<Item = InstanceStatus> {
+        self.rivals.iter().map(|(key, task)| {
+            let row = InstanceStatus {
+                index: key.index,
+                run: key.run,
+                task_id: Some(task.id.clone()),
+                agent_id: Some(task.agent.clone()),
+                hostname: Some(task.hostname.clone()),
+                ports: task.ports.clone(),
+                is_group: task.is_group,
+                ..InstanceStatus::default()
+            };
+            row.with(InstanceState::Unhealthy, Reason::Problem(self.describe_rival(*key, task)))
+        })
+    }
+}
+
 impl Scheduler {
     pub(super) fn rows(&self, job: &Job, key: Key, instance: &Instance, now: Time) -> Vec<InstanceStatus> {
         let version = job.header.version_of(key);
@@ -118,6 +136,10 @@ impl Scheduler {
         if let Some(problem) = self.problem(&spec.role) {
             return Reason::Problem(problem);
         }
+        if let Some(wait) = self.describe_wait().filter(|_| spec.is_stateful() && self.hold().applies_to(job))
+        {
+            return Reason::Problem(wait);
+        }
         if let Some(conflict) = job.inherited_conflict(key.index, spec) {
             return Reason::Problem(conflict);
         }
@@ -174,6 +196,11 @@ impl Scheduler {
             let release =
                 format!("'mesos job release {name} {index}' starts the instance with an empty volume");
             let cause = match job.shortage.on(agent) {
+                Some(Misfit::VolumeUnavailable { id: other, .. })
+                    if !other.starts_with(&format!("{name}.{index}.")) =>
+                {
+                    return format!("waiting for volume '{other}' in role '{}' on {hostname}", spec.role);
+                }
                 Some(Misfit::VolumeUnavailable { .. }) => format!("; it is destroyed or in use; {release}"),
                 Some(misfit) => format!("; {misfit}"),
                 None if is_overdue => format!(

@@ -37,6 +37,7 @@ impl Scheduler {
         let hidden_runs: Vec<_> = job.older_runs().map(|run| run.number).collect();
         let is_shown = |key: &Key| job.is_service() || key.run > 0 && !hidden_runs.contains(&key.run);
         let shown = job.instances.iter().filter(|(key, _)| is_shown(key));
+        let rows = shown.flat_map(|(key, instance)| self.rows(job, *key, instance, now));
         let digests = job.header.digests.get(&job.header.current.revision).into_iter().flatten();
         Ok(Status {
             summary: self.summary(job),
@@ -45,10 +46,11 @@ impl Scheduler {
             used_by: self.users_of(name, visible).map(|user| user.name.clone()).collect(),
             digests: digests.filter_map(|(image, digest)| Some((image.clone(), digest.clone()?))).collect(),
             warning: self.problem(&job.spec().role),
+            waiting: self.agent_wait().filter(|_| self.hold().applies_to(job)),
             framework_id: self.state.identity.framework_id.clone(),
             master: self.master.clone(),
             runs: job.header.runs.clone(),
-            instances: shown.flat_map(|(key, instance)| self.rows(job, *key, instance, now)).collect(),
+            instances: rows.chain(job.rival_rows()).collect(),
         })
     }
 
@@ -78,6 +80,7 @@ impl Scheduler {
         let mut status = ServerStatus {
             framework_id: self.state.identity.framework_id.clone(),
             disconnected: self.disconnected_since().map(|_| self.disconnection_cause().to_owned()),
+            waiting: self.agent_wait(),
             ..ServerStatus::default()
         };
         for found in self.unclaimed.values().flat_map(|tasks| tasks.values()).filter(|found| found.is_live())
@@ -172,7 +175,7 @@ impl Job {
             _ if header.awaits_promotion() => JobState::AwaitingPromotion,
             (_, RolloutState::InProgress) => JobState::Deploying,
             (_, RolloutState::RollingBack) => JobState::RollingBack,
-            _ if self.is_degraded() => JobState::Degraded,
+            _ if self.is_degraded() || !self.rivals.is_empty() => JobState::Degraded,
             _ => JobState::Running,
         }
     }

@@ -27,7 +27,6 @@ fn error_names_the_line_and_field() {
             "[[volumes]]\npath = 'a'\nhost_path = '/a'\n[[volumes]]\npath = '../b'\nsize = 1",
             "line 7: volumes[1].path:",
         ),
-        ("env.'cluster.name' = 'a'", "line 3: env.cluster.name: a shell drops variables"),
         ("volumes = [{ path = 'a' }]", "line 3: volumes[0]: requires one of"),
         (
             "role = 'r'\nvolumes = [{ path = '/a', size = 1 }]",
@@ -119,6 +118,8 @@ fn likely_mistakes_get_a_warning() {
         (format!("image = 'a'; {file}"), Some("not in the image's working directory")),
         ("args = ['serve', '${PORT_A}']; ports.a = 0".to_owned(), Some("stays literal")),
         ("args = ['sh', '-c', 'serve ${PORT_A}']; ports.a = 0".to_owned(), None),
+        ("command = 'serve'; env.'cluster.name' = 'a'".to_owned(), Some("may drop 'cluster.name'")),
+        ("args = ['serve']; env.'cluster.name' = 'a'".to_owned(), None),
     ] {
         let warnings = spec(&lines).warnings().join("\n");
         assert!(expected.map_or(warnings.is_empty(), |text| warnings.contains(text)), "{lines}: {warnings}");

@@ -152,8 +152,15 @@ impl Harness {
         self
     }
 
+    /// Stores what has changed, and then replaces the server.
+    pub(crate) fn fail_over_after_a_step(&mut self) -> &mut Self {
+        self.due = self.now();
+        self.run(1);
+        self.fail_over(1)
+    }
+
     pub(crate) fn backup(&self) -> Vec<Vec<u8>> {
-        vec![self.scheduler.backup(&|_| true).unwrap().encode()]
+        vec![self.scheduler.backup(&|_| true, self.now()).unwrap().encode()]
     }
 
     /// Replaces the server with one that has this log, and lets it read the inventory.
@@ -197,6 +204,8 @@ impl Harness {
             self.publish(output.discovery);
             if output.entry.is_empty() {
                 assert!(output.effects.is_empty(), "effects without a log entry");
+            } else if output.must_compact {
+                self.log = vec![self.scheduler.snapshot().encode()];
             } else {
                 self.log.push(output.entry.encode());
             }

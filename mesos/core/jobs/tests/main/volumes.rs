@@ -11,7 +11,7 @@ pub(crate) fn database(count: u32, volume: &str) -> String {
     format!("command = 'one'; role = 'db'; count = {count}; volumes = [{{ {volume}, size = 10 }}]")
 }
 
-fn started(agents: &[&str], count: u32) -> Harness {
+pub(crate) fn started(agents: &[&str], count: u32) -> Harness {
     let mut harness = Harness::new(agents);
     harness.apply(&database(count, "path = 'data'")).run(15);
     assert_eq!(harness.state(), JobState::Running);

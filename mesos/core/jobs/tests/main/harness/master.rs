@@ -6,6 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
+use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
+use mesos_api::ext::v1::{AgentDirectory, agent_directory};
 use mesos_api::v1::master::response::{
     GetAgents, GetFrameworks, GetState, GetTasks, get_agents, get_frameworks,
 };
@@ -16,8 +18,9 @@ use mesos_api::v1::{
     AgentInfo, Attribute, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus, resource,
     value,
 };
-use mesos_jobs::{Event, InventoryError, Scope};
+use mesos_jobs::{ClusterView, Event, InventoryError, Scope};
 use mesos_resources::Resources;
+use mesos_task_options::features::Feature;
 use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL};
 use mesos_task_options::messages::Service;
 use stout::Time;
@@ -101,6 +104,12 @@ pub(crate) struct Model {
     pub(crate) is_down: bool,
     /// Whether the master lacks the inventory, like Apache Mesos.
     pub(crate) lacks_inventory: bool,
+    /// Whether the master lists no framework, as a new one that has not heard of any task.
+    pub(crate) is_framework_hidden: bool,
+    /// The features that each agent lacks.
+    pub(crate) missing_features: BTreeMap<String, Feature>,
+    /// Until when the master says that its restored registry may lack agents.
+    pub(crate) incomplete_until: Time,
     pub(crate) inventory_requests: Vec<Scope>,
     /// The terminal updates that wait for a subscription or for their agent.
     undelivered: Vec<TaskStatus>,
@@ -408,9 +417,29 @@ impl Model {
         } else if self.lacks_inventory {
             Err(InventoryError::Unsupported("404".to_owned()))
         } else {
-            Ok(Box::new(self.inventory(scope)))
+            Ok(Box::new(ClusterView { state: self.inventory(scope), directory: Some(self.directory()) }))
         };
         self.events.push_back(Event::Inventory(response));
+    }
+
+    fn directory(&self) -> AgentDirectory {
+        let mut directory = AgentDirectory::default();
+        directory.may_be_incomplete = Some(self.now < self.incomplete_until);
+        for name in self.agents.keys() {
+            let mut agent = agent_directory::Agent::default();
+            agent.agent_id = name.as_str().into();
+            agent.set_state(match self.condition(name) {
+                Condition::Unknown => continue,
+                Condition::Absent => State::Expected,
+                Condition::Unreachable => State::Unreachable,
+                _ => State::Registered,
+            });
+            let features = Feature::ALL.into_iter().filter(|it| self.missing_features.get(name) != Some(it));
+            agent.features = features.map(|feature| feature.name().to_owned()).collect();
+            agent.set_feature_source(FeatureSource::Announced);
+            directory.agents.push(agent);
+        }
+        directory
     }
 
     fn inventory(&self, scope: Scope) -> GetState {
@@ -452,10 +481,8 @@ impl Model {
             }
         }
         tasks.completed_tasks.extend(self.completed.iter().map(|(info, state)| listed(info, *state)));
-        let framework = self.framework.clone().map(|framework_info| get_frameworks::Framework {
-            framework_info,
-            connected: self.is_subscribed,
-            ..Default::default()
+        let framework = self.framework.clone().filter(|_| !self.is_framework_hidden).map(|framework_info| {
+            get_frameworks::Framework { framework_info, connected: self.is_subscribed, ..Default::default() }
         });
         let frameworks = GetFrameworks { frameworks: framework.into_iter().collect(), ..Default::default() };
         GetState {

@@ -21,7 +21,7 @@ const MISTAKES: [&str; 7] = [
 ];
 
 /// The actions, each equally likely.
-const ACTIONS: [fn(&mut Simulation); 20] = [
+const ACTIONS: [fn(&mut Simulation); 22] = [
     Simulation::update,
     Simulation::update,
     Simulation::make_mistake,
@@ -40,6 +40,8 @@ const ACTIONS: [fn(&mut Simulation); 20] = [
     Simulation::lose_registry,
     Simulation::lose_log,
     Simulation::save_or_restore,
+    Simulation::save_or_restore,
+    Simulation::return_agent,
     Simulation::repair,
     Simulation::repair,
 ];
@@ -242,6 +244,7 @@ impl Simulation {
 
     fn lose_registry(&mut self) {
         self.note("the registry is lost");
+        self.rules.forget_absent_agents();
         self.harness.cluster.fail_over();
         for agent in AGENTS {
             self.set(agent, Condition::Unknown);
@@ -250,17 +253,19 @@ impl Simulation {
         self.return_agents();
     }
 
-    /// Follows the manual, which requires the agents to be present.
     fn lose_log(&mut self) {
         if !self.rules.have_all_instances_data() {
             return;
         }
+        // A master that knows no task of the framework cannot show that a log has existed.
         self.repair();
+        self.delay_agents(&AGENTS[1..]);
         self.note("the job log is lost");
         self.rules.forget_run_numbers();
         self.backup = None;
         self.harness.log.clear();
         self.fail_server();
+        self.rules.await_absent_agents(&self.harness);
         let seconds = self.random.random_range(0..5);
         self.run(seconds);
         self.apply_good_files();
@@ -272,10 +277,32 @@ impl Simulation {
             self.backup = Some(self.harness.backup());
             return;
         };
-        self.repair();
+        if self.random.random_bool(0.5) {
+            self.repair();
+        }
+        self.delay_agents(&AGENTS);
         self.note("restore");
         self.harness.log = backup;
         self.fail_server();
+        self.rules.await_absent_agents(&self.harness);
+    }
+
+    /// Often elects a new master, with which some of the agents do not register for now.
+    fn delay_agents(&mut self, candidates: &[&str]) {
+        if self.random.random_bool(0.3) {
+            return;
+        }
+        self.harness.cluster.fail_over();
+        for agent in candidates {
+            if self.random.random_bool(0.4) {
+                self.set(agent, Condition::Absent);
+            }
+        }
+    }
+
+    fn return_agent(&mut self) {
+        let agent = self.agent();
+        self.set(agent, Condition::Normal);
     }
 
     pub(super) fn repair(&mut self) {

@@ -43,6 +43,8 @@ pub(super) struct Rules {
     first_reports: BTreeMap<String, Time>,
     /// When the current server last lacked a subscription.
     unsubscribed_at: Time,
+    /// The agents that have been absent since the log was restored or lost.
+    awaited_agents: BTreeSet<String>,
 }
 
 impl Rules {
@@ -55,6 +57,17 @@ impl Rules {
         self.unsubscribed_at = harness.now();
         self.open_rollouts.clear();
         self.first_reports.clear();
+    }
+
+    pub(super) fn await_absent_agents(&mut self, harness: &Harness) {
+        let agents = harness.cluster.agents.keys();
+        self.awaited_agents =
+            agents.filter(|it| !harness.cluster.condition(it).is_registered()).cloned().collect();
+    }
+
+    /// Without a registry, nobody can name them. Rule B still holds.
+    pub(super) fn forget_absent_agents(&mut self) {
+        self.awaited_agents.clear();
     }
 
     pub(super) fn allow_stop_of_job(&mut self, harness: &Harness, job: &str) {
@@ -81,6 +94,8 @@ impl Rules {
     }
 
     pub(super) fn check(&mut self, harness: &Harness, observation: Option<Observation>) {
+        self.awaited_agents.retain(|agent| !harness.cluster.condition(agent).is_registered());
+        self.check_wait(observation.as_ref());
         match observation {
             Some(Observation::Kill(task)) => self.check_stop(harness, &task),
             Some(Observation::Launch(task)) => {
@@ -89,6 +104,22 @@ impl Rules {
                 self.check_run(harness, &task);
             }
             None => self.check_reports(harness),
+        }
+    }
+
+    /// Rule E: while an agent could contradict an outdated log, no instance with a volume starts, and no task is killed
+    /// that the operator has not given up.
+    fn check_wait(&self, observation: Option<&Observation>) {
+        let awaited = &self.awaited_agents;
+        match observation.filter(|_| !awaited.is_empty()) {
+            Some(Observation::Kill(task)) => {
+                assert!(self.doomed.contains(task), "rule E: {task} is killed while {awaited:?} are absent");
+            }
+            Some(Observation::Launch(task)) => {
+                let id = &task.task_id.value;
+                assert!(instance_of(id).0 != "db", "rule E: {id} starts while {awaited:?} are absent");
+            }
+            None => {}
         }
     }
 

@@ -1,0 +1,57 @@
+//! Whether agents have the features that a job needs.
+
+use std::collections::BTreeSet;
+
+use mesos_task_options::features::Feature;
+
+use crate::error::Error;
+use crate::scheduler::Scheduler;
+use crate::shortage::{Misfit, Shortage};
+use crate::spec::{Network, Source, Spec, Volume};
+
+impl Spec {
+    /// Returns the features that an agent needs to run this definition as it is written.
+    pub fn required_features(&self) -> BTreeSet<Feature> {
+        let is_mounted =
+            |volume: &Volume| volume.read_only || matches!(volume.source, Source::HostPath { .. });
+        let is_required = |feature: &Feature| match feature {
+            Feature::TaskOptions => self.needs_task_options(),
+            Feature::Images => self.images().next().is_some(),
+            // Image support includes them.
+            Feature::Mounts => self.images().next().is_none() && self.volumes.iter().any(is_mounted),
+            Feature::BridgeNetwork => self.network == Network::Bridge,
+        };
+        Feature::ALL.into_iter().filter(is_required).collect()
+    }
+
+    pub(crate) fn needs_task_options(&self) -> bool {
+        let health = self.health.iter().map(|health| health.probe());
+        let mut probes = health.chain(self.readiness.iter().map(|readiness| readiness.probe()));
+        self.is_group() || probes.any(|probe| *probe.https || !probe.headers.is_empty())
+    }
+}
+
+impl Scheduler {
+    /// Rejects a new version of a running service if every matching agent is known to lack one of its features. Any
+    /// other job waits for a suitable agent.
+    pub(crate) fn check_support(&self, spec: &Spec) -> Result<(), Error> {
+        let is_running = self.state.job(&spec.name).is_some_and(|job| job.is_service() && job.healthy() > 0);
+        if !is_running {
+            return Ok(());
+        }
+        let required = spec.required_features();
+        let mut shortage = Shortage::default();
+        for (id, _) in self.inventory.agents().filter(|(_, agent)| agent.attributes.group(spec).is_ok()) {
+            match self.inventory.check_features(id, &required) {
+                Err(misfit @ Misfit::Feature(_)) => shortage.add(id, misfit),
+                Ok(()) | Err(_) => return Ok(()),
+            }
+        }
+        match shortage.describe() {
+            Some(lack) => Err(Error::Invalid(format!(
+                "the job is unchanged, because no agent can run this version: {lack}"
+            ))),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! Agents that answer late after the log was restored or lost.
+
+use std::time::Duration;
+
+use mesos_api::v1::TaskState;
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, RolloutState};
+
+use crate::harness::{Condition, Harness};
+use crate::services::running;
+use crate::volumes::{database, started};
+
+/// Returns a cluster whose database has moved from `a` to `b` after the backup, and that backup.
+fn moved_after_a_backup() -> (Harness, Vec<Vec<u8>>) {
+    let mut harness = started(&["a", "b"], 1);
+    let backup = harness.backup();
+    harness.set("a", Condition::Unreachable).run(2);
+    harness.change(Change::Release { instance: 0 }).run(15);
+    harness.set("a", Condition::Normal).run(2);
+    harness.cluster.fail_over();
+    (harness, backup)
+}
+
+fn awaited(harness: &Harness) -> Option<Vec<String>> {
+    let wait = harness.scheduler.server_status(&|_| true).waiting?;
+    Some(wait.agents.into_iter().map(|agent| agent.id).collect())
+}
+
+#[test]
+fn database_waits_for_the_agent_that_has_its_current_data() {
+    for condition in [Condition::Absent, Condition::Unreachable] {
+        let (mut harness, backup) = moved_after_a_backup();
+        let current = harness.tasks();
+        harness.set("b", condition).restore(backup).run(300);
+        harness.fail_over(1).run(700);
+        assert_eq!((harness.launches().len(), awaited(&harness)), (2, Some(vec!["b".to_owned()])));
+        assert!(harness.reason().contains("waiting for agent b"), "{}", harness.reason());
+        harness.set("b", Condition::Normal).run(30);
+        assert_eq!((harness.tasks(), harness.state(), awaited(&harness)), (current, JobState::Running, None));
+    }
+}
+
+#[test]
+fn database_waits_a_minute_for_agents_that_a_restored_registry_lacks() {
+    let (mut harness, backup) = moved_after_a_backup();
+    let current = harness.tasks();
+    harness.cluster.incomplete_until = harness.now() + Duration::from_secs(60);
+    harness.set("b", Condition::Unknown).restore(backup).run(40);
+    assert_eq!(awaited(&harness), Some(Vec::new()));
+    harness.set("b", Condition::Normal).run(40);
+    assert_eq!((harness.tasks(), harness.launches().len(), awaited(&harness)), (current, 2, None));
+}
+
+#[test]
+fn task_on_a_released_volume_gives_way_to_the_later_one() {
+    let mut harness = started(&["a", "b"], 1);
+    let backup = harness.backup();
+    harness.set("a", Condition::Unreachable).run(2);
+    harness.change(Change::Release { instance: 0 }).run(15);
+    harness.cluster.fail_over();
+    harness.set("b", Condition::Absent).set("a", Condition::Normal).restore(backup).run(60);
+    assert_eq!(harness.tasks().len(), 2);
+    harness.set("b", Condition::Normal).run(30);
+    assert_eq!(harness.placement(), "b");
+}
+
+#[test]
+fn task_that_arrives_after_the_operator_gave_up_is_reported_until_one_is_selected() {
+    for selected in ["a", "b"] {
+        let (mut harness, backup) = moved_after_a_backup();
+        harness.set("b", Condition::Absent).restore(backup).run(30);
+        assert_eq!(harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap().agents.len(), 1);
+        harness.fail_over_after_a_step().run(30);
+        assert_eq!((harness.state(), harness.tasks().len()), (JobState::Running, 2));
+
+        harness.set("b", Condition::Normal).run(100);
+        harness.fail_over(1).run(100);
+        assert_eq!((harness.state(), harness.tasks().len()), (JobState::Degraded, 2));
+        let problem = harness.status().instances.into_iter().find_map(|row| row.problem).unwrap();
+        assert!(problem.contains("other data on b") && problem.contains("mesos job pin job 0"), "{problem}");
+        let launches = harness.launches().len();
+        harness.change(Change::Pin { instance: 0, agent: selected.to_owned() }).run(30);
+        assert_eq!((harness.placement().as_str(), harness.state()), (selected, JobState::Running));
+        assert_eq!(harness.launches().len(), launches);
+    }
+}
+
+#[test]
+fn updates_wait_without_failing_but_a_stop_by_the_operator_does_not() {
+    let mut harness = running(&["a", "b", "c"], 2);
+    let backup = harness.backup();
+    harness.apply("command = 'two'; count = 2; ports.http = 0").run(60);
+    let tasks = harness.tasks();
+    let idle = ["a", "b", "c"].into_iter().find(|agent| !harness.placement().contains(agent)).unwrap();
+    harness.cluster.fail_over();
+    harness.set(idle, Condition::Absent).restore(backup).run(30);
+    harness.apply("command = 'three'; count = 1").run(1000);
+    assert_eq!((harness.tasks(), harness.summary().rollout.state), (tasks, RolloutState::InProgress));
+    assert!(harness.status().waiting.is_some());
+    harness.change(Change::Stop { purge: false }).run(10);
+    assert_eq!((harness.tasks().len(), harness.state()), (0, JobState::Stopped));
+}
+
+#[test]
+fn stop_in_the_backup_does_not_apply_to_newer_tasks() {
+    let mut harness = started(&["a"], 1);
+    harness.change(Change::Stop { purge: false }).run(5);
+    let backup = harness.backup();
+    harness.apply(&database(1, "path = 'data'")).run(15);
+    let tasks = harness.tasks();
+    harness.restore(backup).run(100);
+    assert_eq!((harness.tasks(), harness.state()), (tasks, JobState::Running));
+}
+
+#[test]
+fn lost_log_finds_its_framework_and_volume_on_a_late_agent() {
+    let mut harness = started(&["a", "b"], 1);
+    let tasks = harness.tasks();
+    harness.cluster.fail_over();
+    harness.cluster.is_framework_hidden = true;
+    harness.set("a", Condition::Absent).restore(Vec::new()).apply(&database(1, "path = 'data'")).run(100);
+    assert_eq!((harness.tasks(), awaited(&harness)), (tasks.clone(), Some(vec!["a".to_owned()])));
+    harness.set("a", Condition::Normal).run(100);
+    assert_eq!((harness.tasks(), harness.volumes().len()), (tasks, 1));
+}
+
+#[test]
+fn run_that_is_requested_right_after_a_restore_keeps_its_number() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("command = 'work'; kind = 'batch'; manual = true").run(2);
+    let request = || Change::Run { parameters: Default::default() };
+    let backup = harness.backup();
+    harness.change(request()).run(2);
+    harness.log = backup;
+    harness.fail_over(1);
+    let number = harness.scheduler.change("job", request(), &|_| true, harness.now()).unwrap().run.unwrap();
+    harness.run(20);
+    let task = format!(".run-{number}");
+    assert!(
+        harness.cluster.ends.iter().any(|(id, end)| id.ends_with(&task) && end.0 == TaskState::TaskFinished)
+    );
+}
