@@ -54,6 +54,8 @@ impl Process for Api {
         self.add(cx, get_json("InstanceList"), "v1/jobs/{name}/runs/{run}", help, Self::run);
         let help = "Returns the status of the leading server.";
         self.add(cx, get_json("ServerStatus"), "v1/server", help, Self::server_status);
+        let help = "Ends the wait for absent agents after a restore, and returns what was awaited (POST).";
+        self.add(cx, POST.returns(JSON, "AgentWait"), "v1/stop-waiting", help, Self::stop_waiting);
         let help = "Returns a copy of the log, with secrets (POST).";
         self.add(cx, POST.returns(JSON, "Backup"), "v1/backup", help, Self::backup);
         let help = "Lists healthy endpoints. Query parameters: job, port, format=prometheus.";
@@ -204,6 +206,8 @@ impl Api {
     async fn plan(self, request: Request) -> Outcome {
         let spec = job_file(&request)?;
         let volumes = volumes(&request)?;
+        let change = Change::Apply { spec: Arc::new(spec.clone()), volumes };
+        self.server.read_agents_for(spec.name.clone(), change).await;
         let plan = self.read(&request, CHANGE, move |jobs, allowed, _| jobs.plan(&spec, volumes, allowed));
         respond(&request, plan.await?)
     }
@@ -238,6 +242,20 @@ impl Api {
             )
         };
         audit.of(changed).await
+    }
+
+    async fn stop_waiting(self, request: Request) -> Outcome {
+        let audit = Audit::new(&request, "STOP_WAITING", "absent agents".to_owned());
+        let stopped = async {
+            let subject = subject_of(request.principal.as_ref());
+            let allowed = self.authorizer.authorize(&subject, Action::MarkAgentGone, Object::any());
+            if !allowed.await.map_err(authorizer_failed)? {
+                let text = "not authorized to give up absent agents: the principal lacks mark_agents_gone";
+                return Err(error(ErrorCode::Forbidden, text));
+            }
+            respond(&request, self.server.stop_waiting().await.map(Option::unwrap_or_default))
+        };
+        audit.of(stopped).await
     }
 
     async fn backup(self, request: Request) -> Outcome {

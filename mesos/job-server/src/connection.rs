@@ -1,11 +1,11 @@
 //! The connection to the master, through the scheduler library.
 
-use libprocess::{Future, Node};
-use mesos_api::v1::master::response::GetState;
+use futures::future::join;
+use libprocess::{Future, FutureError, Node};
 use mesos_api::v1::scheduler::{Call, call, event};
 use mesos_api::v1::{AgentId, ExecutorId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskStatus};
 use mesos_coordination::Leader;
-use mesos_jobs::{Event, InventoryError, Scope};
+use mesos_jobs::{ClusterView, Event, InventoryError, Scope};
 use mesos_scheduler::{Config, Driver, Scheduler, inventory};
 use tracing::warn;
 
@@ -16,7 +16,7 @@ pub type Events = Box<dyn Fn(Event) + Send>;
 pub type Connector = Box<dyn FnMut(FrameworkInfo, Events) -> Box<dyn Connection> + Send>;
 
 /// Reads the master's inventory.
-pub type InventoryReader = Box<dyn FnMut(Scope) -> Future<Result<GetState, InventoryError>> + Send>;
+pub type InventoryReader = Box<dyn FnMut(Scope) -> Future<Result<ClusterView, InventoryError>> + Send>;
 
 /// A subscription that follows the leading master until it is dropped.
 pub trait Connection: Send {
@@ -42,12 +42,25 @@ pub(crate) fn inventory_over_http(node: &Node, config: Config) -> InventoryReade
             Scope::TaskIds => inventory::Scope::AgentsAndTaskIds,
             Scope::Everything => inventory::Scope::AgentsAndTasks,
         };
-        inventory::read(&node, &config, scope).then(|response| match response {
-            Ok(state) => Ok(state),
-            Err(inventory::Error::Refused(cause)) => Err(InventoryError::Unsupported(cause)),
-            Err(error) => Err(InventoryError::Unavailable(error.to_string())),
+        let both = join(inventory::read(&node, &config, scope), inventory::directory(&node, &config));
+        node.run(async move {
+            let (state, directory) = both.await;
+            let directory = match outcome(directory) {
+                Err(InventoryError::Unsupported(_)) => None,
+                directory => Some(directory?),
+            };
+            Ok(ClusterView { state: outcome(state)?, directory })
         })
     })
+}
+
+fn outcome<T>(response: Result<Result<T, inventory::Error>, FutureError>) -> Result<T, InventoryError> {
+    match response {
+        Ok(Ok(value)) => Ok(value),
+        Ok(Err(inventory::Error::Refused(cause))) => Err(InventoryError::Unsupported(cause)),
+        Ok(Err(error)) => Err(InventoryError::Unavailable(error.to_string())),
+        Err(error) => Err(InventoryError::Unavailable(error.to_string())),
+    }
 }
 
 struct Http(Driver);

@@ -22,6 +22,8 @@ pub(crate) struct Leader {
     pub(crate) generation: u64,
     /// The changes to confirm when the next entry is durable.
     pub(crate) waiting: Vec<Promise<()>>,
+    /// The requests that wait for a list of agents from this time or later.
+    pub(crate) awaiting_agents: Vec<(Time, Promise<()>)>,
     pub(crate) is_writing: bool,
     /// When the model must advance next.
     pub(crate) due: Time,
@@ -40,6 +42,7 @@ impl Leader {
             connection: None,
             generation: 0,
             waiting: Vec::new(),
+            awaiting_agents: Vec::new(),
             is_writing: false,
             due: Time::MAX,
             rests_until: Time::EPOCH,

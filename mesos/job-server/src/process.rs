@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use libprocess::{Context, Future, Process, Promise};
 use mesos_coordination::MasterContender;
+use mesos_jobs::view::AgentWait;
 use mesos_jobs::{Change, Discovery, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler};
 use tracing::{error, info, warn};
 
@@ -29,6 +30,9 @@ const TICK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The longest time for which an agent waits for a change of the DNS records.
 const FEED_WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// The longest time for which a request waits for a new list of agents.
+const AGENTS_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(crate) struct ServerProcess {
     parts: Parts,
@@ -136,6 +140,34 @@ impl ServerProcess {
         Ok((rollout, self.next_write(cx)))
     }
 
+    /// Returns a future that ends when the model knows the agents well enough to judge a change, or has tried to.
+    pub(crate) fn read_agents_for(
+        &mut self,
+        cx: &mut Context<Self>,
+        name: &str,
+        change: &Change,
+    ) -> Future<()> {
+        let now = cx.now();
+        let Role::Leader(leader) = &mut self.role else { return Future::ready(()) };
+        if !leader.scheduler.request_agents_for(name, change, now) || leader.scheduler.has_agents_since(now) {
+            return Future::ready(());
+        }
+        let (promise, read) = Promise::pair();
+        leader.awaiting_agents.push((now, promise));
+        leader.step_by(now, cx);
+        read.after(cx.node().clock(), AGENTS_TIMEOUT, |_| Future::ready(()))
+    }
+
+    /// Returns what was awaited, and a future that completes when the end of the wait is durable.
+    pub(crate) fn stop_waiting(
+        &mut self,
+        cx: &mut Context<Self>,
+    ) -> Result<(Option<AgentWait>, Future<()>), Rejection> {
+        let Role::Leader(leader) = &mut self.role else { return Err(Rejection::Standby(self.other_leader)) };
+        let wait = leader.scheduler.stop_waiting(cx.now()).map_err(Rejection::Invalid)?;
+        Ok((wait, self.next_write(cx)))
+    }
+
     /// Returns a future that completes when the current state is durable, which shows that this server still leads.
     pub(crate) fn next_write(&mut self, cx: &mut Context<Self>) -> Future<()> {
         let (promise, stored) = Promise::pair();
@@ -154,6 +186,9 @@ impl ServerProcess {
                 due = due.max(leader.rests_until);
             }
             leader.scheduler.handle(event, cx.now());
+            let Leader { scheduler, awaiting_agents, .. } = &mut **leader;
+            let served = awaiting_agents.extract_if(.., |(since, _)| scheduler.has_agents_since(*since));
+            served.for_each(|(_, promise)| promise.set(()));
             leader.step_by(due, cx);
         }
     }
@@ -164,11 +199,15 @@ impl ServerProcess {
             return;
         }
         let began = cx.now();
-        let Output { entry, effects, due, changed_jobs, discovery } = leader.scheduler.advance(began);
+        let Output { entry, must_compact, effects, due, changed_jobs, discovery } =
+            leader.scheduler.advance(began);
         let duration = cx.now().checked_duration_since(began).unwrap_or_default();
         leader.rests_until = cx.now() + (duration * REST_FACTOR).min(REST_MAX);
         leader.changed_jobs.extend(changed_jobs);
         leader.due = due;
+        if must_compact {
+            leader.journal.compact();
+        }
         if entry.is_empty() && leader.waiting.is_empty() {
             leader.publisher.publish(discovery);
             return leader.set_timer(cx);

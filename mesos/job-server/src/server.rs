@@ -9,6 +9,7 @@ use futures::future::Shared;
 use libprocess::{Failure, Future, Node, Pid, Promise};
 use mesos_api::v1::FrameworkInfo;
 use mesos_coordination::{MasterContender, MasterDetector};
+use mesos_jobs::view::AgentWait;
 use mesos_jobs::{Change, Entry, Error, Rollout, Scheduler, Spec};
 use mesos_log::Log;
 use mesos_modules::AccessModules;
@@ -35,6 +36,8 @@ pub struct Parts {
     pub connector: Connector,
     /// Reads the master's inventory.
     pub inventory: InventoryReader,
+    /// Whether the agents start and end with the server, so that no task in the log is running at its start.
+    pub has_own_agents: bool,
 }
 
 /// One server's access to the election.
@@ -80,9 +83,27 @@ impl Server {
     ///
     /// See [`start`](Self::start).
     pub fn start_with_modules(node: &Node, flags: &Flags, modules: AccessModules) -> Result<Self, Failure> {
+        Self::start_serving(node, flags, modules, false)
+    }
+
+    /// Like [`start`](Self::start), for a cluster whose agents run in this process and get new IDs at each start.
+    ///
+    /// # Errors
+    ///
+    /// See [`start`](Self::start).
+    pub fn start_embedded(node: &Node, flags: &Flags) -> Result<Self, Failure> {
+        Self::start_serving(node, flags, AccessModules::default(), true)
+    }
+
+    fn start_serving(
+        node: &Node,
+        flags: &Flags,
+        modules: AccessModules,
+        has_own_agents: bool,
+    ) -> Result<Self, Failure> {
         let authorizer = access::guard(node, flags, modules)?;
         access::synchronize(node, flags)?;
-        let server = Self::start_with(node, flags.parts(node)?);
+        let server = Self::start_with(node, Parts { has_own_agents, ..flags.parts(node)? });
         node.spawn_as(api::ID, Api { server: server.clone(), authorizer, flags: Arc::new(flags.clone()) })?;
         Ok(server)
     }
@@ -106,9 +127,23 @@ impl Server {
         change: Change,
         allowed: impl Fn(&Spec) -> bool + Send + 'static,
     ) -> Result<Rollout, Rejection> {
+        self.read_agents_for(name.clone(), change.clone()).await;
         let changed = self.pid.ask(move |server, cx| server.change(cx, &name, change, &allowed));
         let (rollout, stored) = changed.await.unwrap_or(Err(Rejection::Standby(None)))?;
         stored.await.map(|()| rollout).map_err(|_| Rejection::Interrupted)
+    }
+
+    /// Returns when the leader knows the agents well enough to judge a change, or has tried to.
+    pub(crate) async fn read_agents_for(&self, name: String, change: Change) {
+        // If the leader stops meanwhile, the change says so.
+        let _ = self.pid.ask_future(move |server, cx| server.read_agents_for(cx, &name, &change)).await;
+    }
+
+    /// Ends the wait for absent agents, and returns what was awaited once a quorum has stored that.
+    pub(crate) async fn stop_waiting(&self) -> Result<Option<AgentWait>, Rejection> {
+        let (wait, stored) =
+            self.pid.ask(ServerProcess::stop_waiting).await.unwrap_or(Err(Rejection::Standby(None)))?;
+        stored.await.map(|()| wait).map_err(|_| Rejection::Interrupted)
     }
 
     /// Returns a copy of the log as one entry, once a quorum has confirmed that this server still leads.
@@ -118,7 +153,7 @@ impl Server {
     /// See [`Rejection`].
     pub async fn backup(&self, allowed: impl Fn(&Spec) -> bool + Send + 'static) -> Result<Entry, Rejection> {
         let copied = self.pid.ask(move |server, cx| {
-            let entry = server.scheduler()?.backup(&allowed).map_err(Rejection::Invalid)?;
+            let entry = server.scheduler()?.backup(&allowed, cx.now()).map_err(Rejection::Invalid)?;
             Ok((entry, server.next_write(cx)))
         });
         let (entry, stored) = copied.await.unwrap_or(Err(Rejection::Standby(None)))?;

@@ -119,6 +119,7 @@ impl Flags {
             log: self.open_log(node)?,
             election: election(),
             rejoin: has_standbys.then(|| Box::new(election) as _),
+            has_own_agents: false,
             inventory: connection::inventory_over_http(node, config.clone()),
             connector: connection::over_http(node, config),
         })

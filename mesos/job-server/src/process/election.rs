@@ -117,7 +117,10 @@ impl ServerProcess {
 
     fn lead(&mut self, cx: &mut Context<Self>, state: State, journal: Journal) {
         info!("elected as the leading job server");
-        let scheduler = Scheduler::new(state, self.parts.framework.clone(), cx.now());
+        let mut scheduler = Scheduler::new(state, self.parts.framework.clone(), cx.now());
+        if std::mem::take(&mut self.parts.has_own_agents) {
+            scheduler.end_all_tasks("the cluster was restarted", cx.now());
+        }
         self.role = Role::Leader(Box::new(Leader::new(scheduler, journal)));
         self.step(cx);
     }

@@ -58,6 +58,7 @@ fn add_servers(sim: &mut Simulation, cluster: &mut Cluster, history: &SharedHist
                 log: start_log(boot, replicas, quorum),
                 election: mesos_job_server::Election { contender: election.clone(), detector: election },
                 rejoin: None,
+                has_own_agents: false,
                 inventory: inventory(boot, running.clone()),
                 connector: connector(boot, masters, ledger.clone(), history.clone()),
             };
@@ -106,7 +107,10 @@ fn inventory(boot: &Boot, running: Arc<Mutex<Running>>) -> InventoryReader {
                 if let Some(Ok(state)) = clock.timeout(Duration::from_secs(1), snapshot).await
                     && !state.agents.is_empty()
                 {
-                    return Ok(state.inventory(&|_| true, &|_| true, detail));
+                    return Ok(mesos_jobs::ClusterView {
+                        state: state.inventory(&|_| true, &|_| true, detail),
+                        directory: None,
+                    });
                 }
             }
             Err(InventoryError::Unavailable("no master has agents".to_owned()))
