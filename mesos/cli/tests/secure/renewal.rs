@@ -96,9 +96,14 @@ fn renew_revoke_and_replace(validity_secs: u32) {
     secure.succeed("security replace-ca start", &[]);
     secure.fail("security replace-ca switch --timeout 3secs", &[], "framework/jobs");
     secure.succeed("security replace-ca switch --job-server", &[&server.address]);
-    secure.succeed("security replace-ca finish --job-server", &[&server.address]);
+    let finished = secure.run("security replace-ca finish --job-server", &[&server.address]);
+    assert!(finished.code == Some(0) && finished.stderr.contains("published revision"), "{finished:?}");
     let nodes = [&secure.masters[0], &secure.agents[0], &server];
-    until("the old CA's end", || nodes.iter().all(|node| old.get(node, "/version").0 == 0).then_some(()));
+    for node in nodes {
+        until(&format!("the old CA's end at {}", node.address), || {
+            (old.get(node, "/version").0 == 0).then_some(())
+        });
+    }
     secure.until_agents(1);
     until_renewed(&secure, 1, validity_secs);
     until_checked(&secure, &server);
@@ -134,6 +139,12 @@ fn directories_of_format_1_work_unchanged_and_accept_a_policy() {
     secure.fail("secrets set key --file", &[&value], "copy each master's directory once");
     secure.shell(&format!("cp -a security/masters/127.0.0.1/. {}", COPIES[0]));
     secure.succeed("secrets set key --file", &[&value]);
+
+    secure.shell(&format!("echo another >{}/masters.key", COPIES[0]));
+    secure.fail("secrets list", &[], "masters.key cannot decrypt 'key' of role '*'");
+    secure.fail("security check", &[], "cannot decrypt the stored secrets");
+    secure.succeed("secrets set key --file", &[&value]);
+    secure.succeed("secrets list", &[]);
 }
 
 #[test]

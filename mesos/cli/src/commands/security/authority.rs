@@ -12,6 +12,8 @@ use super::{check, publish};
 use crate::args::security::{Delegate, OwnCa, ReplaceCa, Step};
 use crate::output::{note, plain};
 
+/// A status describes a daemon's files, which its connections use up to this much later.
+const TLS_RELOAD_TIME: Duration = Duration::from_secs(1);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 impl OwnCa {
@@ -94,6 +96,7 @@ async fn await_daemons(
         });
         let names: Vec<String> = waiting.map(|member| format!("{}/{}", member.role, member.name)).collect();
         if names.is_empty() {
+            sleep(TLS_RELOAD_TIME).await;
             return Ok(());
         }
         if Instant::now() + RETRY_INTERVAL > deadline {
