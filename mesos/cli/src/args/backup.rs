@@ -51,4 +51,10 @@ pub(crate) struct Restore {
     /// Rename an existing log to NAME.before-restore-N, instead of failing
     #[arg(long)]
     pub(crate) force: bool,
+    /// Only show what the copy would bring back or undo. The daemons may be running
+    #[arg(long)]
+    pub(crate) dry_run: bool,
+    /// DIR has copies of the directories replicated_log or jobs_log, instead of a backup
+    #[arg(long)]
+    pub(crate) offline_copy: bool,
 }

@@ -1,8 +1,10 @@
 //! `mesos backup`.
 //!
-//! A backup is a directory with a manifest and a complete replica of each log. Restoring copies the same files to every
-//! machine, so that their logs agree.
+//! A backup is a directory with a manifest and a complete replica of each log. Restoring writes a log with one
+//! entry on every machine: the copy's contents, with a mark that the cluster has outlived them.
 
+mod logs;
+mod preview;
 mod restore;
 mod save;
 
@@ -21,7 +23,7 @@ const FORMAT: u32 = 1;
 pub(super) async fn backup(command: Backup) -> Result<()> {
     match command {
         Backup::Save(args) => save::save(&args).await,
-        Backup::Restore(args) => restore::restore(&args),
+        Backup::Restore(args) => restore::restore(&args).await,
     }
 }
 

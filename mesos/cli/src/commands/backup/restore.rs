@@ -2,42 +2,92 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use anyhow::{Context, Result, bail, ensure};
 use mesos_log::{StorageError, offline};
 
-use super::{FORMAT, MANIFEST, Manifest, entry_bytes};
+use super::logs::{Contents, read_log, write_log};
+use super::{FORMAT, MANIFEST, Manifest, entry_bytes, preview};
 use crate::args::backup::{Part, Restore};
 use crate::os::copy_owner;
 use crate::output::{line, plain};
 
 const MANIFEST_BYTES_MAX: u64 = 64 << 10;
 
-pub(super) fn restore(args: &Restore) -> Result<()> {
-    let manifest = read_manifest(&args.directory)?;
+/// The number of differences that a restore prints without `--dry-run`.
+const LINES_MAX: usize = 100;
+
+pub(super) async fn restore(args: &Restore) -> Result<()> {
+    let manifest = if args.offline_copy { None } else { Some(read_manifest(&args.directory)?) };
     let targets = [(Part::Registry, &args.master_work_dir), (Part::Jobs, &args.jobs_work_dir)];
-    let targets: Vec<_> =
-        targets.into_iter().filter_map(|(part, work_dir)| Some((part, work_dir.as_ref()?))).collect();
     // Nothing changes unless every part can be restored.
-    for (part, work_dir) in &targets {
-        check_copy(&args.directory, &manifest, *part)?;
-        check_target(&work_dir.join(part.directory()), args.force)?;
-    }
+    let mut copies = Vec::new();
     for (part, work_dir) in targets {
+        let Some(work_dir) = work_dir else { continue };
+        let source = args.directory.join(part.directory());
+        match &manifest {
+            Some(manifest) => check_copy(&args.directory, manifest, part)?,
+            None => drop(entry_bytes(&source)?),
+        }
+        if !args.dry_run {
+            check_target(&work_dir.join(part.directory()), args.force)?;
+        }
+        let contents =
+            read_log(&source, part).await.with_context(|| format!("cannot read {}", source.display()))?;
+        copies.push((part, work_dir, contents));
+    }
+    let origin = manifest.as_ref().map_or("the offline copy".to_owned(), |manifest| plain(&manifest.created));
+    for (part, work_dir, contents) in &copies {
+        let limit = if args.dry_run { usize::MAX } else { LINES_MAX };
+        print_preview(*part, &origin, contents, &work_dir.join(part.directory()), limit).await?;
+    }
+    if args.dry_run {
+        return line("nothing was changed");
+    }
+    for (part, work_dir, contents) in copies {
         let target = work_dir.join(part.directory());
-        let replaced = install(&args.directory.join(part.directory()), work_dir, &target)
+        let replaced = install(part, mark_outdated(contents), work_dir, &target)
+            .await
             .with_context(|| format!("cannot restore {} to {}", part.describe(), target.display()))?;
-        line(&format!(
-            "restored {} of {} to {}",
-            part.describe(),
-            plain(&manifest.created),
-            target.display()
-        ))?;
+        line(&format!("restored {} of {origin} to {}", part.describe(), target.display()))?;
         if let Some(replaced) = replaced {
             line(&format!("the previous log is now {}", replaced.display()))?;
         }
     }
     Ok(())
+}
+
+async fn print_preview(part: Part, origin: &str, copy: &Contents, target: &Path, limit: usize) -> Result<()> {
+    let current = if target.exists() { Some(read_log(target, part).await) } else { None };
+    let basis = match &current {
+        Some(Ok(_)) => format!("compared with {}", target.display()),
+        Some(Err(error)) => {
+            plain(&format!("not compared with {}, which is unreadable ({error:#})", target.display()))
+        }
+        None => "with no log here to compare".to_owned(),
+    };
+    line(&format!("{} of {origin}, {basis}:", part.describe()))?;
+    let lines = preview::describe(copy, current.and_then(Result::ok).as_ref(), SystemTime::now().into());
+    for text in lines.iter().take(limit) {
+        line(&format!("  {}", plain(text)))?;
+    }
+    match lines.len() {
+        0 => line("  changes nothing"),
+        count if count > limit => line(&format!("  and {} more, which --dry-run lists", count - limit)),
+        _ => Ok(()),
+    }
+}
+
+/// Returns the entry for the restored log, which tells the daemon that the cluster has moved on.
+fn mark_outdated(contents: Contents) -> Vec<u8> {
+    match contents {
+        Contents::Registry(mut registry) => {
+            registry.mark_restored();
+            registry.encode()
+        }
+        Contents::Jobs(state) => state.to_backup(None).encode(),
+    }
 }
 
 fn read_manifest(backup: &Path) -> Result<Manifest> {
@@ -77,18 +127,16 @@ fn check_target(log: &Path, may_replace: bool) -> Result<()> {
     Ok(())
 }
 
-/// Puts a copy of `source` at `target`, and returns the new name of what was there.
-fn install(source: &Path, work_dir: &Path, target: &Path) -> Result<Option<PathBuf>> {
+/// Puts a log with this entry at `target`, and returns the new name of what was there.
+async fn install(part: Part, entry: Vec<u8>, work_dir: &Path, target: &Path) -> Result<Option<PathBuf>> {
     stout::fs::create_dir_durable(work_dir)?;
     let staging = tempfile::Builder::new().prefix(".restore-").tempdir_in(work_dir)?;
     mesos_os::set_mode(staging.path(), 0o700)?;
+    write_log(staging.path(), part, entry).await?;
     // The daemon may run as the owner of its work directory.
     copy_owner(work_dir, staging.path())?;
-    for entry in fs::read_dir(source)? {
-        let entry = entry?;
-        let copy = staging.path().join(entry.file_name());
-        stout::fs::write_atomic(&copy, &fs::read(entry.path())?)?;
-        copy_owner(work_dir, &copy)?;
+    for file in fs::read_dir(staging.path())? {
+        copy_owner(work_dir, &file?.path())?;
     }
     let replaced = if target.exists() { Some(move_aside(target)?) } else { None };
     fs::rename(staging.path(), target)?;

@@ -4,13 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::SystemTime;
 
-use anyhow::{Context, Result, anyhow, ensure};
-use libprocess::Node;
+use anyhow::{Context, Result, ensure};
 use mesos_api::ContentType;
-use mesos_log::{Log, Network, Options};
-use mesos_state::{LogStorage, State};
 use serde_json::json;
 
+use super::logs::write_log;
 use super::{FORMAT, MANIFEST, Manifest, entry_bytes};
 use crate::api::Api;
 use crate::args::Master;
@@ -18,9 +16,6 @@ use crate::args::backup::{Part, Save};
 use crate::args::job::Server;
 use crate::commands::job::Client;
 use crate::output::line;
-
-/// The variable in which masters store the registry.
-const REGISTRY_VARIABLE: &str = "registry";
 
 pub(super) async fn save(args: &Save) -> Result<()> {
     let target = &args.directory;
@@ -77,30 +72,4 @@ async fn read_jobs(server: &Server) -> Result<Vec<u8>> {
     let entry = Client::new(server).await?.backup().await?;
     mesos_jobs::State::default().replay(&entry).context("this command is older than the job server")?;
     Ok(entry)
-}
-
-/// Creates a replica whose only content is `content`.
-async fn write_log(directory: &Path, part: Part, content: Vec<u8>) -> Result<()> {
-    let node = Node::builder().bind(([127, 0, 0, 1], 0).into()).start().await?;
-    let log = Log::start(&node, directory, Network::default(), Options::default());
-    let written = match part {
-        Part::Registry => store_registry(&node, &log, content).await,
-        Part::Jobs => append(&log, content).await,
-    };
-    let stopped = log.stop().await;
-    node.shutdown().await;
-    written?;
-    Ok(stopped?)
-}
-
-async fn store_registry(node: &Node, log: &Log, registry: Vec<u8>) -> Result<()> {
-    let state = State::new(LogStorage::new(node, log));
-    let variable = state.fetch(REGISTRY_VARIABLE).await?;
-    state.store(variable.with(registry)).await?.map(drop).ok_or_else(|| anyhow!("the log has another writer"))
-}
-
-async fn append(log: &Log, entry: Vec<u8>) -> Result<()> {
-    let writer = log.writer();
-    while writer.start().await?.is_none() {}
-    writer.append(entry).await?.map(drop).ok_or_else(|| anyhow!("the log has another writer"))
 }
