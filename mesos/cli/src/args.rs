@@ -30,7 +30,7 @@ use clap::{Args as ClapArgs, CommandFactory, FromArgMatches, Parser, Subcommand}
 use mesos_resources::Resources;
 use stout::duration;
 
-pub(crate) use crate::args::doctor::Doctor;
+pub(crate) use crate::args::doctor::{Doctor, EarlierRelease};
 pub(crate) use crate::args::images::{Images, ListImages, PruneImages};
 pub(crate) use crate::args::login::Login;
 pub(crate) use crate::args::program::{

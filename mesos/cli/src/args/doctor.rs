@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use stout::duration;
 
 use crate::address::Address;
@@ -22,6 +22,9 @@ pub(crate) struct Doctor {
     #[arg(long, env = "MESOS_JOB_SERVER", value_name = "HOST:PORT", value_delimiter = ',')]
     #[arg(hide_env_values = true)]
     pub(crate) job_server: Vec<Address>,
+    /// Report what a rollback of the cluster to this release would refuse or lose
+    #[arg(long, value_name = "RELEASE")]
+    pub(crate) rollback: Option<EarlierRelease>,
     /// Work directory to check on this machine; can be repeated. Defaults to those of the running daemons,
     /// or else /var/lib/mesos
     #[arg(long, alias = "work_dir", value_name = "DIRECTORY")]
@@ -37,4 +40,14 @@ pub(crate) struct Doctor {
     /// Print the output as JSON
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(crate) enum EarlierRelease {
+    #[value(name = "0.1.0")]
+    V0_1_0,
+    #[value(name = "0.1.1")]
+    V0_1_1,
+    #[value(name = "0.1.2")]
+    V0_1_2,
 }

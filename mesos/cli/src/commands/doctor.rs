@@ -23,9 +23,11 @@ type Fact<T> = Result<T, String>;
 
 pub(super) async fn doctor(args: Doctor) -> anyhow::Result<ExitCode> {
     // The master can come from a default, which clap's own check does not count.
-    if args.master.is_none() && !args.agent.is_empty() {
-        crate::output::note("error: --agent requires --master");
-        return Ok(ExitCode::from(crate::daemon::USAGE));
+    for (flag, is_given) in [("--agent", !args.agent.is_empty()), ("--rollback", args.rollback.is_some())] {
+        if is_given && args.master.is_none() {
+            crate::output::note(&format!("error: {flag} requires --master"));
+            return Ok(ExitCode::from(crate::daemon::USAGE));
+        }
     }
     let machine = Machine::gather(&args.work_dir, args.timeout).await;
     let cluster = match &args.master {

@@ -2,6 +2,7 @@
 
 mod daemon;
 mod leader;
+mod release_change;
 mod targets;
 mod zookeeper;
 
@@ -12,6 +13,7 @@ use mesos_auth::Role;
 
 pub(super) use daemon::{ClockOffset, Daemon, Route, Version};
 pub(super) use leader::{LeaderError, LeaderView, ListedAgent};
+pub(super) use release_change::{Direction, Facts, ReleaseChange};
 
 use crate::args::Doctor;
 use crate::leader::Leader;
@@ -31,6 +33,8 @@ pub(super) struct Cluster {
     pub(super) daemons: Vec<Daemon>,
     /// Why the list of masters may be incomplete.
     pub(super) discovery_error: Option<String>,
+    /// Set before an upgrade to this release, or a rollback.
+    pub(super) release_change: Option<ReleaseChange>,
     /// The voting replicas that are not part of a master (`mesos log replica`).
     pub(super) spare_replicas: Vec<std::net::SocketAddr>,
 }
@@ -50,8 +54,9 @@ impl Cluster {
             daemons.extend(queries.buffered(CONCURRENCY).collect::<Vec<_>>().await);
         }
         let spare_replicas = members.voting_spare_replicas(args).await;
-        let mut cluster = Self { leader, daemons, discovery_error, spare_replicas };
+        let mut cluster = Self { leader, daemons, discovery_error, spare_replicas, release_change: None };
         cluster.query_lagging_replicas_again(&targets, args).await;
+        cluster.release_change = ReleaseChange::gather(&cluster, master, args).await;
         cluster
     }
 

@@ -3,6 +3,7 @@
 mod addresses;
 mod clocks;
 mod host;
+mod release_change;
 mod replicas;
 mod resources;
 mod versions;
@@ -24,6 +25,7 @@ pub(super) fn cluster(cluster: &Cluster) -> Vec<Finding> {
     findings.extend(addresses::judge(cluster));
     findings.extend(clocks::judge(cluster));
     findings.extend(versions::judge(cluster));
+    findings.extend(cluster.release_change.iter().flat_map(release_change::judge));
     findings.extend(replicas::judge(cluster));
     findings.extend(resources::judge(cluster));
     findings.extend(cluster.daemons.iter().flat_map(unreadable_responses));
