@@ -35,8 +35,9 @@ const REDIRECTS_MAX: usize = 3;
 /// The delay between requests while no master is ready to lead.
 const RETRY_DELAY: Duration = Duration::from_millis(250);
 
-/// The bodies of a master's 503 responses that precede any processing of the request. Mesos has no error codes.
-const NOT_READY: [&str; 2] = ["No leader elected", "Master has not finished recovery"];
+/// The bodies of 503 responses that precede any processing of the request. Mesos has no error codes.
+const NOT_READY: [&str; 3] =
+    ["No leader elected", "Master has not finished recovery", "Process 'slave(1)' is not running"];
 
 const MASTER: &str = "master";
 
@@ -550,9 +551,9 @@ where
             {
                 if began.elapsed() >= Duration::from_secs(1) {
                     let limit = stout::duration::format(limit);
-                    NOTE.call_once(|| {
-                        crate::output::note(&format!("waiting up to {limit} for a leading {role}"))
-                    });
+                    let awaited =
+                        if role == "agent" { "the agent".to_owned() } else { format!("a leading {role}") };
+                    NOTE.call_once(|| crate::output::note(&format!("waiting up to {limit} for {awaited}")));
                 }
                 sleep(RETRY_DELAY).await;
             }

@@ -53,6 +53,12 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Agents(Agents { change: Some(ChangeAgents::Gone(args)), .. }) => {
             operations::gone(args).await?
         }
+        Command::Agents(Agents { features: true, list: args, .. }) => {
+            show(args.watch, || list::directory::features(&args.what)).await?;
+        }
+        Command::Agents(Agents { awaited: true, job_servers, list: args, .. }) => {
+            show(args.watch, || list::directory::awaited(&args.what, &job_servers)).await?;
+        }
         Command::Agents(Agents { list: args, .. }) => show(args.watch, || list::agents(&args.what)).await?,
         Command::Frameworks(Frameworks { change: Some(ChangeFrameworks::Teardown(args)), .. }) => {
             operations::teardown(args).await?;

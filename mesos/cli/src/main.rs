@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod address;
+mod agent_directory;
 mod aliases;
 mod api;
 mod args;

@@ -6,6 +6,7 @@ mod getting_started;
 mod groups;
 mod protection;
 mod recovery;
+mod restarts;
 mod tools;
 mod webui;
 

@@ -58,6 +58,7 @@ pub(super) const DOCTOR: &str = "Examples:
   mesos doctor                                       check this machine
   mesos doctor --master 10.0.0.1:5050                check the cluster too
   mesos doctor --master zk://zk1:2181/mesos --agent 10.0.0.7:5051
+  mesos doctor --master 10.0.0.1:5050 --rollback 0.1.2
   mesos doctor --work-dir /srv/mesos --strict --json
 
 Each line is a finding: an error, a check that could not run (unchecked), or a warning. The manual
@@ -70,6 +71,8 @@ pub(super) const AGENTS: &str = "Examples:
   mesos agents                                       use $MESOS_MASTER, or 127.0.0.1:5050 by default
   mesos agents --master 10.0.0.1:5050
   mesos agents --watch=5secs                         refresh until Ctrl-C
+  mesos agents --features                            show releases and features
+  mesos agents --awaited                             after a failover or a restore
   mesos agents --json | jq '.get_agents.agents[].agent_info.hostname'
 
 On a terminal, amounts are shown as allocated/total, and IDs in a short form that other commands
@@ -413,6 +416,7 @@ pub(super) const BACKUP_SAVE: &str = "Examples:
 The certificate authority and the data in volumes are not included.";
 
 pub(super) const BACKUP_RESTORE: &str = "Examples:
+  mesos backup restore /backup/mesos-monday --master-work-dir /var/lib/mesos --dry-run
   mesos backup restore /backup/mesos-monday --master-work-dir /var/lib/mesos
   mesos backup restore /backup/mesos-monday --jobs-work-dir /var/lib/mesos-jobs --force
 

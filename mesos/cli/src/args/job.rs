@@ -108,6 +108,9 @@ pub(crate) enum Job {
         #[arg(value_parser = Name::new())]
         agent: String,
     },
+    /// Stop waiting for absent agents after a restore
+    #[command(after_help = examples::STOP_WAITING)]
+    StopWaiting(Server),
     /// Run the job server (see 'mesos job serve --help' for flags)
     #[command(disable_help_flag = true)]
     Serve(RawArgs),

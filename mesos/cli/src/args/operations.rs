@@ -12,6 +12,14 @@ use super::{List, ListAll, Master, Name, Watched, examples, resources};
 pub(crate) struct Agents {
     #[command(subcommand)]
     pub(crate) change: Option<ChangeAgents>,
+    /// List the release and the features of each agent
+    #[arg(long, conflicts_with = "awaited")]
+    pub(crate) features: bool,
+    /// List the absent agents that a new master, or a job server after a restore, waits for
+    #[arg(long)]
+    pub(crate) awaited: bool,
+    #[command(flatten)]
+    pub(crate) job_servers: super::job::Addresses,
     #[command(flatten)]
     pub(crate) list: Watched<List>,
 }

@@ -39,12 +39,15 @@ pub(crate) enum VolumeCommand {
     /// Take a snapshot of a CSI volume
     #[command(after_help = examples::SNAPSHOT)]
     Snapshot(Snapshot),
-    /// Write the files of a snapshot as a tar archive
+    /// Write the files of a snapshot, or of a volume on an agent's own disk, as a tar archive
     #[command(after_help = examples::EXPORT)]
     Export(Export),
     /// Create a volume with the files of a tar archive
     #[command(after_help = examples::IMPORT)]
     Import(Import),
+    /// Replace the files of an unused volume on an agent's own disk with a tar archive
+    #[command(after_help = examples::RESTORE)]
+    Restore(Restore),
     /// Destroy a volume and its data, or a snapshot
     #[command(after_help = examples::DESTROY)]
     Destroy(Destroy),
@@ -140,7 +143,7 @@ pub(crate) struct Create {
 
 #[derive(Debug, Args)]
 pub(crate) struct Export {
-    /// Name or CSI ID of the snapshot
+    /// Name or CSI ID of the snapshot, or name of a volume on an agent's own disk
     #[arg(value_parser = Name::new())]
     pub(crate) snapshot: String,
     /// File to create, or - for standard output
@@ -162,6 +165,20 @@ pub(crate) struct Import {
     /// Tar archive, which may be compressed with gzip, bzip2, xz or zstd, or - for standard input
     #[arg(default_value = "-")]
     pub(crate) file: PathBuf,
+    #[command(flatten)]
+    pub(crate) common: Common,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Restore {
+    #[command(flatten)]
+    pub(crate) volume: NamedVolume,
+    /// Tar archive, which may be compressed with gzip, bzip2, xz or zstd, or - for standard input
+    #[arg(default_value = "-")]
+    pub(crate) file: PathBuf,
+    /// Erase the files that the volume has, instead of failing
+    #[arg(long)]
+    pub(crate) force: bool,
     #[command(flatten)]
     pub(crate) common: Common,
 }

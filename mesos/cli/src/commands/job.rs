@@ -40,6 +40,7 @@ pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
         Job::Stop { job, purge } => rollout::change(&job, Action::Stop { purge }).await,
         Job::Release { job, instance } => rollout::change(&job, Action::Release { instance }).await,
         Job::Pin { job, instance, agent } => rollout::pin(&job, instance, &agent).await,
+        Job::StopWaiting(args) => status::stop_waiting(&args).await,
         Job::Serve(_) => anyhow::bail!("'serve' must directly follow 'mesos job'"),
     }?;
     Ok(ExitCode::SUCCESS)

@@ -1,5 +1,6 @@
 //! The listing commands: `mesos agents`, `frameworks`, `tasks`, `roles` and `state`.
 
+pub(super) mod directory;
 pub(super) mod names;
 mod terminal;
 

@@ -123,7 +123,8 @@ pub(crate) async fn local(
     };
     let server = job_flags.and_then(|flags| {
         let flags = mesos_job_server::Flags { master: cluster.master().into(), ..flags };
-        mesos_job_server::Server::start(cluster.master_node(), &flags).map_err(|error| error.to_string())
+        mesos_job_server::Server::start_embedded(cluster.master_node(), &flags)
+            .map_err(|error| error.to_string())
     });
     let server = server.inspect_err(|error| crate::output::note(&format!("warning: no job server: {error}")));
     let announced = announce(&flags, &cluster);

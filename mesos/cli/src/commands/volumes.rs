@@ -32,6 +32,7 @@ pub(super) async fn volumes(args: Volumes) -> anyhow::Result<()> {
         VolumeCommand::Snapshot(args) => change::snapshot(&args).await,
         VolumeCommand::Export(args) => archive::export(&args).await,
         VolumeCommand::Import(args) => archive::import(&args).await,
+        VolumeCommand::Restore(args) => archive::restore(&args).await,
         VolumeCommand::Destroy(args) => change::destroy(&args).await,
         VolumeCommand::Release(args) => owners::release(&args).await,
     }

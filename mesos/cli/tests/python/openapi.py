@@ -85,6 +85,7 @@ def use_jobs(jobs):
     jobs.call("get", "/jobs/v1/jobs/{name}/runs/{run}", name="once", run=1)
     jobs.call("post", "/jobs/v1/jobs/{name}/{action}", {"count": 1}, name="web", action="scale")
     jobs.call("post", "/jobs/v1/backup")
+    jobs.call("post", "/jobs/v1/stop-waiting")
     return jobs.call("get", "/jobs/v1/jobs/{name}", name="web")
 
 
@@ -100,7 +101,19 @@ def use_agent(agent, job):
     agent.call("post", "/api/ext/v1/storage/import", archive, provider="local", **volume)
 
 
-def use_master(master, agent_id):
+def use_persistent_volume(agent):
+    while True:
+        try:
+            archive = agent.call("post", "/api/ext/v1/storage/export-volume", role="other", name="v")
+            break
+        except AssertionError as error:
+            # The master replies before the agent has created the volume.
+            assert error.args[0][2] == 404, error
+            time.sleep(0.1)
+    agent.call("post", "/api/ext/v1/storage/restore-volume", archive, role="other", name="v", replace="true")
+
+
+def use_master(master, agent, agent_id):
     disk = {"name": "disk", "type": "SCALAR", "scalar": {"value": 8}}
     master.call("post", "/quota", {"role": "db", "guarantee": [disk]})
     master.call("put", "/weights", [{"role": "db", "weight": 2}])
@@ -114,6 +127,8 @@ def use_master(master, agent_id):
         ("/unreserve", "resources", disk),
     ]:
         master.call("post", path, {"slaveId": agent_id, field: json.dumps([resource])})
+        if path == "/create-volumes":
+            use_persistent_volume(agent)
     machines = [{"hostname": "other.example"}]
     window = {"machine_ids": machines, "unavailability": {"start": {"nanoseconds": 1}}}
     master.call("post", "/maintenance/schedule", {"windows": [window]})
@@ -127,7 +142,7 @@ def main():
     master, agent, jobs = daemons = [Daemon(*sys.argv[index : index + 2]) for index in (1, 3, 5)]
     job = use_jobs(jobs)
     use_agent(agent, job)
-    use_master(master, job["instances"][0]["agent_id"])
+    use_master(master, agent, job["instances"][0]["agent_id"])
     for daemon in (master, agent):
         daemon.call("post", "/log-levels", module="mesos_agent", level="default")
     for daemon in daemons:

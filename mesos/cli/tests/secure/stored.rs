@@ -39,10 +39,6 @@ fn check_logs(mut secure: Secure) {
     assert_eq!(status("server")["instances"][0]["task_id"], "server.0.3");
     assert_eq!(status("report")["runs"].as_array().unwrap().len(), 2);
 
-    until("the job server to subscribe", || {
-        let listed: Value = serde_json::from_str(&admin.get(&secure.masters[0], "/frameworks").1).ok()?;
-        (listed["frameworks"][0]["active"] == true).then_some(())
-    });
     // The job's version, the team's user, a secret in the registry, and a secret in the job log.
     assert_eq!(job("run report"), "second daemon sesame mellon\n");
     job("rollback report --detach");

@@ -5,7 +5,7 @@ use std::fs;
 use mesos_testing::free_port;
 
 use super::unpack;
-use crate::harness::{Cluster, Shell, get_json, until};
+use crate::harness::{Cluster, Shell};
 use crate::jobs::serve;
 
 #[test]
@@ -18,9 +18,6 @@ fn job_log_keeps_versions_runs_and_secrets() {
     fs::rename(stored.join("jobs"), cluster.scratch.join(&format!("jobs-{port}"))).unwrap();
     let shell = Shell::of(&cluster);
     let _server = serve(&shell, port, "");
-    until("the job server to subscribe", || {
-        (get_json(cluster.master(), "/frameworks")["frameworks"][0]["active"] == true).then_some(())
-    });
 
     let job = |words: &str| format!("job {words} --server=127.0.0.1:{port}");
     assert_eq!(shell.json(&job("status report"))["runs"].as_array().unwrap().len(), 2);

@@ -83,3 +83,10 @@ pub(crate) const PIN: &str = "Examples:
   mesos job pin db 2 agent7.example
 
 The instance's volumes on any other agent then count as released.";
+
+pub(crate) const STOP_WAITING: &str = "Examples:
+  mesos job stop-waiting
+
+After its log is restored or lost, the server starts no instance with a volume and stops no task
+until the agents in 'mesos agents --awaited' have registered. Without them, an instance may start
+on outdated data.";

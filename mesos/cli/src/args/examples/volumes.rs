@@ -62,9 +62,10 @@ Tasks that use the volume are frozen while the snapshot is taken, for up to the 
 pub(in crate::args) const EXPORT: &str = "Examples:
   mesos volumes export monday monday.tar
   mesos volumes export monday | zstd > monday.tar.zst
+  mesos volumes export db.0.data db.tar      freezes the volume's tasks while the agent copies it
 
-The provider needs capacity for a temporary copy of the snapshot. A file appears only when it is
-complete, and an existing one is never replaced.";
+The provider, or the agent's work directory, needs space for a temporary copy. A file appears only
+when it is complete, and an existing one is never replaced.";
 
 pub(in crate::args) const IMPORT: &str = "Examples:
   mesos volumes import data monday.tar --size 10GB
@@ -87,3 +88,9 @@ An owner is a storage provider or an external volume plugin on one agent. Other 
 its volumes while it holds them, even if its agent is unreachable. Release an owner only if it no
 longer uses its volumes: two machines that write to one volume can corrupt it. No data is deleted.
 'mesos agents gone' releases all owners of an agent.";
+
+pub(in crate::args) const RESTORE: &str = "Examples:
+  mesos volumes restore db.0.data monday.tar
+  mesos volumes restore db.0.data monday.tar.gz --force
+
+Stop the volume's job first. The volume keeps its files unless the whole archive is unpacked.";

@@ -31,7 +31,7 @@ impl Client {
     }
 
     /// Returns a client for the given servers or, if there are none, for the one on the master's host.
-    pub(super) async fn at(Addresses { server }: &Addresses, master: &Master) -> Result<Self> {
+    pub(crate) async fn at(Addresses { server }: &Addresses, master: &Master) -> Result<Self> {
         let api = |address| Api::new(ROLE, "", address, master.timeout).with_credentials(&master.login);
         let mut servers: Vec<_> = server.iter().cloned().map(api).collect();
         if servers.is_empty() {
@@ -56,7 +56,7 @@ impl Client {
         Ok(self.request(Method::POST, "backup", "").await?.into())
     }
 
-    pub(super) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
+    pub(crate) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
         decode(&self.request(Method::GET, path, "").await?)
     }
 

@@ -2,27 +2,22 @@
 
 mod fit;
 
-use std::time::Duration;
-
 use anyhow::{Result, bail};
 use mesos_jobs::Spec;
 use mesos_jobs::spec::{Difference, Kind, Problem};
 use mesos_jobs::view::{Plan, format_time};
 use serde_json::{Value, json};
 use stout::Time;
-use tokio::time::timeout;
 
 use super::client::{Client, file_path};
 use super::file::JobFile;
 use crate::api::Api;
-use crate::args::Master;
 use crate::args::job::File;
 use crate::output::{line, note, plain};
 use fit::Fit;
 
 /// The number of a schedule's next times that are shown.
 const NEXT_RUNS: usize = 3;
-const SUPPORT_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) async fn plan(args: &File) -> Result<()> {
     let JobFile { mut spec, text, origin } = super::file::read(&args.file)?;
@@ -81,23 +76,6 @@ pub(super) async fn plan(args: &File) -> Result<()> {
             text: obstacle,
         })),
         None => bail!(plain(&obstacle)),
-    }
-}
-
-/// Fails if no agent can run the new version of a running service. The job server does not know what agents support,
-/// and might stop a task to make room for it.
-pub(super) async fn refuse_unsupported_update(client: &Client, master: &Master, spec: &Spec) -> Result<()> {
-    if !spec.kind.is_service() || !fit::needs_feature(spec) {
-        return Ok(());
-    }
-    let is_running = client.status(&spec.name).await.is_ok_and(|status| status.summary.healthy > 0);
-    if !is_running {
-        return Ok(());
-    }
-    // An operator without access to the master can still apply files.
-    match timeout(SUPPORT_CHECK_TIMEOUT, fit::general_lack(master, spec)).await {
-        Ok(Some(lack)) => bail!("the job is unchanged, because no agent can run this version: {lack}"),
-        Ok(None) | Err(_) => Ok(()),
     }
 }
 

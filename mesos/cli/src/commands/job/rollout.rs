@@ -64,7 +64,6 @@ pub(super) async fn apply(Waited { what, detach }: &Waited<File>) -> Result<()> 
         note(&plain(&format!("warning: {warning}")));
     }
     let client = Client::new(&what.server).await?;
-    super::plan::refuse_unsupported_update(&client, &what.server.master, &spec).await?;
     let rollout =
         client.post(&file_path("apply", what), &text).await.map_err(|error| origin.explain(error))?;
     let submission = Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false };
@@ -218,5 +217,6 @@ fn progress(status: &Status) -> Vec<String> {
         Some(plain(&format!("  instance {}: {problem}", row.index)))
     });
     let warning = status.warning.as_ref().map(|warning| plain(&format!("  {warning}")));
-    [headline(status)].into_iter().chain(problem.or(warning)).collect()
+    let wait = status.waiting.as_ref().map(|wait| plain(&format!("  {wait}")));
+    [headline(status)].into_iter().chain(problem.or(warning).or(wait)).collect()
 }

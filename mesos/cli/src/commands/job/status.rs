@@ -1,10 +1,10 @@
-//! `mesos job list`, `status` and `endpoints`.
+//! `mesos job list`, `status`, `endpoints` and `stop-waiting`.
 
 use anyhow::Result;
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
 use mesos_jobs::view::{
-    Endpoint, InstanceState, InstanceStatus, JobState, ServerStatus, Status, Summary, format_time,
+    AgentWait, Endpoint, InstanceState, InstanceStatus, JobState, ServerStatus, Status, Summary, format_time,
 };
 use mesos_jobs::{Run, RunState};
 use serde::Serialize;
@@ -41,9 +41,24 @@ pub(super) async fn list(args: &Server) -> Result<Vec<u8>> {
     Ok(table(["NAME", "KIND", "STATE", "VERSION", "RUNNING"], &Vec::from_iter(jobs.iter().map(row))).into())
 }
 
+pub(super) async fn stop_waiting(args: &Server) -> Result<()> {
+    let wait: AgentWait = Client::new(args).await?.post("stop-waiting", "").await?;
+    let names: Vec<_> =
+        wait.agents.iter().map(|agent| agent.hostname.as_deref().unwrap_or(&agent.id)).collect();
+    line(&match (args.json, names.is_empty()) {
+        (true, _) => json!(wait).to_string(),
+        (false, true) if !wait.unknown_agents => "the job server is not waiting for any agent".to_owned(),
+        (false, true) => "no longer waiting for unknown agents".to_owned(),
+        (false, false) => plain(&format!("no longer waiting for {}", names.join(", "))),
+    })
+}
+
 fn warn_about(server: &ServerStatus) {
     if let Some(cause) = &server.disconnected {
         note(&plain(&format!("warning: the job server is not connected to the master: {cause}")));
+    }
+    if let Some(wait) = &server.waiting {
+        note(&plain(&format!("warning: {wait}")));
     }
     for (job, tasks) in &server.unclaimed {
         note(&plain(&format!(
@@ -85,6 +100,7 @@ pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
     if let Some(warning) = &status.warning {
         lines.push(format!("warning: {}", plain(warning)));
     }
+    lines.extend(status.waiting.iter().map(|wait| plain(&format!("warning: {wait}"))));
     let mut text = lines.join("\n") + "\n";
     if !status.runs.is_empty() {
         let rows: Vec<_> = status.runs.iter().map(|run| run_row(run, &status)).collect();

@@ -1,4 +1,4 @@
-//! `mesos volumes export` and `import`.
+//! `mesos volumes export`, `import` and `restore`.
 
 use std::io::{self, IsTerminal, Read, Write};
 use std::path::Path;
@@ -6,14 +6,16 @@ use std::path::Path;
 use anyhow::{Context as _, bail};
 use libprocess::http::{ClientResponse, Method, Writer, pipe};
 use mesos_api::ContentType;
+use mesos_api::ext::v1::StorageVolume;
+use mesos_api::v1::master::response::get_agents::Agent;
 use tokio::sync::mpsc;
 use url::form_urlencoded::Serializer;
 
 use super::create::Candidates;
-use super::inventory::select;
+use super::inventory::{Inventory, Located, select};
 use super::{lookup, report};
 use crate::api::Api;
-use crate::args::volumes::{Export, Import};
+use crate::args::volumes::{Export, Import, Restore};
 use crate::commands::agent_name::agents;
 use crate::os::Interrupts;
 use crate::output::{plain, put, size};
@@ -29,6 +31,58 @@ fn target(route: &str, parameters: &[(&str, &str)]) -> String {
     format!("/api/ext/v1/storage/{route}?{query}")
 }
 
+/// A snapshot or a volume to export.
+struct Source<'a> {
+    agent: &'a Agent,
+    path: String,
+    description: String,
+    json: serde_json::Value,
+}
+
+impl<'a> Source<'a> {
+    /// A snapshot hides a volume of the same name.
+    fn find(
+        inventory: &'a Inventory,
+        Export { snapshot: name, scope, .. }: &'a Export,
+    ) -> anyhow::Result<Self> {
+        let is_snapshot = inventory.snapshots(scope).any(|it| it.item.name == *name || it.item.id == *name);
+        if is_snapshot || inventory.volumes(scope).all(|it| it.item.name() != name) {
+            let snapshot = lookup::snapshot(inventory, name, scope)?;
+            let name = &snapshot.item.name;
+            return Ok(Self {
+                agent: snapshot.agent,
+                path: target(
+                    "export",
+                    &[("provider", snapshot.provider_name().unwrap_or_default()), ("snapshot", name)],
+                ),
+                description: format!("snapshot '{}'", plain(name)),
+                json: snapshot.json(),
+            });
+        }
+        let volume = lookup::volume(inventory, name, scope)?;
+        let hint = "export a snapshot of it, from 'mesos volumes snapshot'";
+        Ok(Self {
+            agent: volume.agent,
+            path: volume_target("export-volume", volume, &[], hint)?,
+            description: format!("volume '{}'", plain(name)),
+            json: volume.json(),
+        })
+    }
+}
+
+/// Returns the path of a request about a volume on an agent's own disks. `hint` says what works for other volumes.
+fn volume_target(
+    route: &str,
+    volume: Located<'_, StorageVolume>,
+    parameters: &[(&str, &str)],
+    hint: &str,
+) -> anyhow::Result<String> {
+    if volume.provider_name().is_some() {
+        bail!("'{}' is a CSI volume: {hint}", plain(volume.item.name()));
+    }
+    Ok(target(route, &[&[("role", volume.item.role()), ("name", volume.item.name())], parameters].concat()))
+}
+
 pub(super) async fn export(args: &Export) -> anyhow::Result<()> {
     let file = &args.file;
     match is_standard_stream(file) {
@@ -40,14 +94,11 @@ pub(super) async fn export(args: &Export) -> anyhow::Result<()> {
     let master = Api::master(&args.common.master).await?;
     let inventory =
         lookup::collect_with_warnings(&master, select(agents(&master).await?, &args.scope)?).await;
-    let snapshot = lookup::snapshot(&inventory, &args.snapshot, &args.scope)?;
-    let name = &snapshot.item.name;
-    let agent = master.agent(snapshot.agent)?.without_timeout();
-    let path =
-        target("export", &[("provider", snapshot.provider_name().unwrap_or_default()), ("snapshot", name)]);
+    let Source { agent, path, description, mut json } = Source::find(&inventory, args)?;
+    let agent = master.agent(agent)?.without_timeout();
     let download = async |output: &mut dyn Write| {
         let copied = async { copy(&agent, agent.open(Method::POST, &path).await?, output).await };
-        copied.await.with_context(|| format!("cannot export snapshot '{}'", plain(name)))
+        copied.await.with_context(|| format!("cannot export {description}"))
     };
     if is_standard_stream(file) {
         return download(&mut io::stdout()).await.map(drop);
@@ -63,9 +114,8 @@ pub(super) async fn export(args: &Export) -> anyhow::Result<()> {
     };
     partial.as_file().sync_all().with_context(cannot_write)?;
     partial.persist_noclobber(file).with_context(cannot_write)?;
-    let mut json = snapshot.json();
     json["archive_bytes"] = bytes.into();
-    let text = format!("exported snapshot '{}' to '{}' ({})", plain(name), file.display(), size(bytes));
+    let text = format!("exported {description} to '{}' ({})", file.display(), size(bytes));
     report(&args.common, &json, &text)
 }
 
@@ -80,14 +130,44 @@ async fn copy(agent: &Api, mut response: ClientResponse, output: &mut dyn Write)
     Ok(bytes)
 }
 
-pub(super) async fn import(args: &Import) -> anyhow::Result<()> {
-    let file = &args.file;
-    let cannot_read = || format!("cannot read '{}'", file.display());
-    let input: Box<dyn Read + Send> = match is_standard_stream(file) {
+fn open(file: &Path) -> anyhow::Result<Box<dyn Read + Send>> {
+    Ok(match is_standard_stream(file) {
         true if io::stdin().is_terminal() => bail!("specify a file, or redirect the input"),
         true => Box::new(io::stdin()),
-        false => Box::new(std::fs::File::open(file).with_context(cannot_read)?),
-    };
+        false => Box::new(std::fs::File::open(file).with_context(|| cannot_read(file))?),
+    })
+}
+
+fn cannot_read(file: &Path) -> String {
+    format!("cannot read '{}'", file.display())
+}
+
+/// Sends the input as a request's body. The outer error is that of reading it.
+async fn upload(agent: &Api, path: &str, input: Box<dyn Read + Send>) -> io::Result<anyhow::Result<Vec<u8>>> {
+    let (writer, body) = pipe(2 * CHUNK_BYTES);
+    tokio::select! {
+        biased;
+        Err(error) = feed(input, &writer) => Err(error),
+        response = agent.upload(path, "application/x-tar", body) => Ok(response),
+    }
+}
+
+pub(super) async fn restore(args: &Restore) -> anyhow::Result<()> {
+    let (name, scope) = (&args.volume.name, &args.volume.scope);
+    let input = open(&args.file)?;
+    let master = Api::master(&args.common.master).await?;
+    let inventory = lookup::inventory_for(&master, name, scope).await?;
+    let volume = lookup::volume(&inventory, name, scope)?;
+    let hint = "create another from the archive, with 'mesos volumes import'";
+    let path = volume_target("restore-volume", volume, &[("replace", &args.force.to_string())], hint)?;
+    let agent = master.agent(volume.agent)?.without_timeout();
+    let response = upload(&agent, &path, input).await.with_context(|| cannot_read(&args.file))?;
+    response.with_context(|| format!("cannot restore volume '{}'", plain(name)))?;
+    report(&args.common, &volume.json(), &format!("restored volume '{}'", plain(name)))
+}
+
+pub(super) async fn import(args: &Import) -> anyhow::Result<()> {
+    let input = open(&args.file)?;
     let master = Api::master(&args.common.master).await?;
     let candidates = Candidates::find(&master, &args.volume).await?;
     let plan = candidates.plan(&args.volume, Some(args.size), None)?;
@@ -99,12 +179,7 @@ pub(super) async fn import(args: &Import) -> anyhow::Result<()> {
         ("bytes", &plan.volume.bytes.to_string()),
     ];
     let (agent, path) = (master.agent(plan.pool.agent)?.without_timeout(), target("import", &parameters));
-    let (writer, body) = pipe(2 * CHUNK_BYTES);
-    let response = tokio::select! {
-        biased;
-        Err(error) = feed(input, &writer) => return Err(error).with_context(cannot_read),
-        response = agent.upload(&path, "application/x-tar", body) => response,
-    };
+    let response = upload(&agent, &path, input).await.with_context(|| cannot_read(&args.file))?;
     let response = response.with_context(|| format!("cannot import volume '{}'", plan.volume.name))?;
     let response = ContentType::Json.decode(&response).context("the agent returned an invalid response")?;
     plan.report(&args.common, &plan.confirm(&master, response).await?)

@@ -1,26 +1,20 @@
 //! Whether a job fits the cluster. A framework sees only offers, so this reads the operator API.
 
-use std::collections::BTreeSet;
-use std::time::Duration;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
-use futures::future::join_all;
 use mesos_api::ext::v1 as ext;
+use mesos_api::ext::v1::agent_directory::agent::FeatureSource;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
-use mesos_api::v1::{Flag, Task, agent};
-use mesos_jobs::spec::{Network, Source};
+use mesos_api::v1::{AgentId, Task};
 use mesos_jobs::{Capacity, Spec};
 use mesos_resources::roles::is_strict_subrole;
-use tokio::time::timeout;
+use mesos_task_options::features::Feature;
 
+use crate::agent_directory;
 use crate::api::Api;
-use crate::args::Master;
 use crate::commands::agent_name;
-
-/// The number of agents whose flags are read, and the time for each.
-const INSPECTED_AGENTS_MAX: usize = 50;
-const INSPECTION_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(super) struct Fit {
     /// What fits on empty agents.
@@ -31,52 +25,6 @@ pub(super) struct Fit {
     pub(super) after_update: Capacity,
     /// What can still prevent a start.
     pub(super) unchecked: Vec<String>,
-}
-
-/// A feature of the agent that a job needs.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Feature {
-    Images,
-    Mounts,
-    Bridge,
-}
-
-impl Feature {
-    fn needed_by(spec: &Spec) -> Vec<Self> {
-        let is_mounted = |volume: &mesos_jobs::spec::Volume| {
-            volume.read_only || matches!(volume.source, Source::HostPath { .. })
-        };
-        let for_files = match spec.images().next() {
-            Some(_) => Some(Self::Images),
-            None => spec.volumes.iter().any(is_mounted).then_some(Self::Mounts),
-        };
-        for_files.into_iter().chain((spec.network == Network::Bridge).then_some(Self::Bridge)).collect()
-    }
-
-    fn is_in(self, flags: &[Flag]) -> bool {
-        let items = |name: &'static str| {
-            flags
-                .iter()
-                .filter(move |flag| flag.name == name)
-                .flat_map(|flag| flag.value().split(','))
-                .map(str::trim)
-        };
-        match self {
-            Self::Images => items("image_providers").any(|item| item.eq_ignore_ascii_case("docker")),
-            Self::Mounts => {
-                items("isolation").any(|item| item == "filesystem/linux") || Self::Bridge.is_in(flags)
-            }
-            Self::Bridge => items("bridge_network").any(|item| !item.is_empty()),
-        }
-    }
-
-    fn describe(self) -> &'static str {
-        match self {
-            Self::Images => "image support (--image_providers=docker)",
-            Self::Mounts => "support for mounts (--isolation=filesystem/linux)",
-            Self::Bridge => "support for private networks (--bridge_network)",
-        }
-    }
 }
 
 impl Fit {
@@ -125,22 +73,10 @@ impl Fit {
     }
 }
 
-pub(super) fn needs_feature(spec: &Spec) -> bool {
-    !Feature::needed_by(spec).is_empty()
-}
-
 /// Returns the number of instances that a system job would have.
 pub(super) async fn count_matching_agents(master: &Api, spec: &Spec) -> Result<u32> {
     let is_used = |agent: &&Agent| agent.active && !agent.deactivated() && Capacity::matches(spec, agent);
     Ok(agent_name::agents(master).await?.iter().filter(is_used).count() as u32)
-}
-
-/// Describes a feature that the job needs, if every matching agent is known to lack it.
-pub(super) async fn general_lack(master: &Master, spec: &Spec) -> Option<String> {
-    let master = Api::master(master).await.ok()?;
-    let mut agents = agent_name::agents(&master).await.ok()?;
-    let lack = keep_supporting_agents(&master, spec, &mut agents, &mut Vec::new()).await;
-    lack.filter(|_| !agents.iter().any(|agent| Capacity::matches(spec, agent)))
 }
 
 fn unchecked(spec: &Spec) -> Vec<String> {
@@ -168,22 +104,27 @@ async fn keep_supporting_agents(
     agents: &mut Vec<Agent>,
     unchecked: &mut Vec<String>,
 ) -> Option<String> {
-    let features = Feature::needed_by(spec);
-    let matching: Vec<_> = agents.iter().filter(|agent| Capacity::matches(spec, agent)).collect();
-    let inspected = matching.iter().take(if features.is_empty() { 0 } else { INSPECTED_AGENTS_MAX });
-    let flags = join_all(inspected.map(|agent| flags_of(master, agent))).await;
-    let unknown = matching.len() - flags.iter().flatten().count();
+    let required = spec.required_features();
+    if required.is_empty() {
+        return None;
+    }
+    // An older master has no directory.
+    let directory = agent_directory::with_features(master).await.unwrap_or_default();
+    let mut announced = BTreeMap::new();
+    for agent in directory.agents.iter().filter(|agent| agent.feature_source() != FeatureSource::None) {
+        announced.insert(&agent.agent_id, Feature::parse_all(&agent.features));
+    }
+    let matching = agents.iter().filter(|agent| Capacity::matches(spec, agent));
+    let matching: Vec<_> = matching.filter_map(|agent| agent.agent_info.id.clone()).collect();
+    let unknown = matching.iter().filter(|id| !announced.contains_key(id)).count();
     let mut lacking = BTreeSet::new();
     let mut lacks = Vec::new();
-    for feature in features {
+    for feature in required {
         if unknown > 0 {
             unchecked.push(format!("there is {} on {}", feature.describe(), agents_text(unknown)));
         }
-        let without = matching
-            .iter()
-            .zip(&flags)
-            .filter(|(_, flags)| flags.as_ref().is_some_and(|it| !feature.is_in(it)));
-        let without: Vec<_> = without.map(|(agent, _)| agent.agent_info.id.clone()).collect();
+        let lacks_it = |id: &&AgentId| announced.get(id).is_some_and(|features| !features.contains(&feature));
+        let without: Vec<_> = matching.iter().filter(lacks_it).cloned().map(Some).collect();
         if !without.is_empty() {
             lacks.push(format!("no {} on {}", feature.describe(), agents_text(without.len())));
         }
@@ -195,13 +136,6 @@ async fn keep_supporting_agents(
 
 fn agents_text(count: usize) -> String {
     if count == 1 { "1 agent".to_owned() } else { format!("{count} agents") }
-}
-
-/// Returns `None` if the agent's flags cannot be read.
-async fn flags_of(master: &Api, agent: &Agent) -> Option<Vec<Flag>> {
-    let api = master.agent(agent).ok()?;
-    let response = timeout(INSPECTION_TIMEOUT, api.call_agent(&agent::Call::get_flags())).await.ok()?.ok()?;
-    Some(response.get_flags?.flags)
 }
 
 async fn own_tasks(master: &Api, spec: &Spec, framework: &str) -> Result<Vec<Task>> {
