@@ -6,4 +6,6 @@ Workload:    `workload` (job files), `task.sh` (the tasks), `journal` (the tasks
 Checks:      `observer` (stops, data, runs), `convergence`, `workstation` (commands), `probes`, `report`.
 Scenarios:   `faults`, `operations` and `procedures`, with `manual` (the page's blocks) and `testbed`.
 Entry:       `command_line` and `runner`.
+
+`survival` is `.ci/survival`, which uses the same test hosts.
 """

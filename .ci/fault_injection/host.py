@@ -21,12 +21,19 @@ def process_ids() -> list[int]:
     return [int(name) for name in os.listdir("/proc") if name.isdigit()]
 
 
+def parent_of(pid: int) -> int | None:
+    with suppress(OSError):
+        return int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
+    return None
+
+
 def child_of(parent: int) -> int | None:
-    for pid in process_ids():
-        with suppress(OSError):
-            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-            if int(fields[1]) == parent:
-                return pid
+    return next((pid for pid in process_ids() if parent_of(pid) == parent), None)
+
+
+def pid_namespace_of(pid: int) -> str | None:
+    with suppress(OSError):
+        return os.readlink(f"/proc/{pid}/ns/pid")
     return None
 
 
@@ -46,11 +53,12 @@ class Boot:
 
 
 class Host:
-    def __init__(self, name: str, namespace: str, layout: Layout) -> None:
+    def __init__(self, name: str, namespace: str, layout: Layout, has_cgroups: bool = False) -> None:
         self.name = name
         self.disk = layout.hosts / name / "disk"
         self._namespace = namespace
         self._layout = layout
+        self._cgroups = "share-cgroups" if has_cgroups else "hide-cgroups"
         self._boot: Boot | None = None
 
     def create(self) -> None:
@@ -61,7 +69,7 @@ class Host:
     def power_on(self) -> None:
         command = ["nsenter", f"--net=/run/netns/{self._namespace}"]
         command += ["unshare", "--mount", "--uts", "--pid", "--fork", "--mount-proc"]
-        command += ["bash", str(PACKAGE / "init.sh"), self.name, str(self._layout.root)]
+        command += ["bash", str(PACKAGE / "init.sh"), self.name, str(self._layout.root), self._cgroups]
         launcher = subprocess.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=ENVIRONMENT, start_new_session=True
         )
@@ -115,6 +123,22 @@ class Host:
             stdout, stderr = process.communicate()
             stderr += f"\ntimed out after {timeout:.0f} s".encode()
         return Result(process.returncode, stdout.decode(errors="replace"), stderr.decode(errors="replace"))
+
+    def processes(self) -> dict[int, list[str]]:
+        """Returns the arguments of this host's live processes, by their IDs outside of it."""
+        children: dict[int, list[int]] = {}
+        for pid in process_ids():
+            children.setdefault(parent_of(pid) or 0, []).append(pid)
+        namespace = os.readlink(f"/proc/{self._init()}/ns/pid")
+        pending = [pid for pid in process_ids() if pid_namespace_of(pid) == namespace]
+        found: dict[int, list[str]] = {}
+        while pending:
+            pid = pending.pop()
+            with suppress(OSError):
+                if pid not in found and (text := Path(f"/proc/{pid}/cmdline").read_text()):
+                    found[pid] = text.rstrip("\0").split("\0")
+                    pending += children.get(pid, [])
+        return found
 
     def signal_containers(self, number: signal.Signals) -> None:
         """Signals the executors and tasks, which are the processes that have a sandbox."""

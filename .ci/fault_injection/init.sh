@@ -1,6 +1,6 @@
 #!/bin/bash
 # Process 1 of a test host: sets up its mounts, and reaps orphans until standard input closes.
-#   init.sh NAME RUN_DIRECTORY
+#   init.sh NAME RUN_DIRECTORY hide-cgroups|share-cgroups
 set -eu
 name=$1
 run=$2
@@ -12,9 +12,11 @@ mount -t overlay -o "lowerdir=$run/programs:/usr/bin" overlay /usr/bin
 mount --bind "$own/disk" /var/lib
 mount --bind "$run/backups" /var/backups
 mount -t tmpfs -o mode=755 tmpfs /run
-mount -t tmpfs -o ro tmpfs /sys/fs/cgroup
+if [[ $3 == hide-cgroups ]]; then
+    mount -t tmpfs -o ro tmpfs /sys/fs/cgroup
+fi
 mkdir /run/faults
-mount --bind "$run/shared" /run/faults
+mount --rbind "$run/shared" /run/faults
 mount -t tmpfs tmpfs /tmp
 
 # An agent recognizes a reboot by this ID.

@@ -44,7 +44,8 @@ class Layout:
         shutil.copy(mesos, self.programs / "mesos")
         shutil.copy(REPOSITORY / "mesos/packaging/start", self.shared / "start")
         shutil.copy(PACKAGE / "task.sh", self.shared / "task.sh")
-        command = shlex.join([sys.executable, "-I", str(PACKAGE / "systemctl.py")])
+        shutil.copy(PACKAGE / "systemctl.py", self.shared / "systemctl.py")
+        command = shlex.join([sys.executable, "-I", "/run/faults/systemctl.py"])
         shim = self.programs / "systemctl"
         shim.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
         for program in (shim, self.programs / "mesos", self.shared / "start", self.shared / "task.sh"):

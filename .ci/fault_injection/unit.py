@@ -35,18 +35,19 @@ class State(Enum):
 
 
 class Unit:
-    def __init__(self, host: Host, service: Service, layout: Layout) -> None:
+    def __init__(self, host: Host, service: Service, layout: Layout, name: str | None = None) -> None:
+        """Only the second daemon of a host needs a `name`."""
         self.host = host
-        self.name = host.name
+        self.name = name or host.name
         self.service = service
         self.state = State.STOPPED
         self.starts = 0
-        self._log = layout.logs / f"{host.name}.log"
+        self._log = layout.logs / f"{self.name}.log"
         self._lock = threading.RLock()
         self._process: subprocess.Popen[bytes] | None = None
         self._restart_time = 0.0
         self._notifications = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-        self._notifications.bind(str(layout.shared / f"{host.name}.notify"))
+        self._notifications.bind(str(layout.shared / f"{self.name}.notify"))
         self._notifications.setblocking(False)
 
     def launch(self) -> None:

@@ -33,6 +33,7 @@ GATE = [
     # The steps that mostly wait come first, while the idle steps still have work.
     Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
     Step("stack", ".ci/stack", needs=(*BUILT, "stack-images"), timeout_minutes=20),
+    Step("survival-restarts", ".ci/survival --only restarts", needs=BUILT, timeout_minutes=30),
     Step("spark", ".ci/jvm spark", needs=(*BUILT, "install-spark"), timeout_minutes=20),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
     Step("runner", f"{UNIT_TESTS} .ci/runner", timeout_minutes=5),
@@ -66,6 +67,7 @@ RELEASE = [
     long_check("postgres", ".ci/postgres", BUILT),
     long_check("jvm", ".ci/jvm"),
     long_check("faults", ".ci/faults"),
+    long_check("survival", ".ci/survival", BUILT),
     long_check("csi-kills", "cargo test -p mesos-cli --test main storage::crashes -- --ignored --nocapture"),
     long_check("screenshots", "MESOS_TEST_SCREENSHOTS=/tmp/webui cargo test -p mesos-cli --test main webui"),
     long_check("random", ".ci/random"),

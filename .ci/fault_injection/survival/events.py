@@ -1,0 +1,203 @@
+"""The columns of the matrix."""
+
+import json
+import os
+import signal
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from .. import manual
+from ..manual import Machines, Procedure
+from ..unit import Unit
+from ..waiting import ScenarioFailed, wait_until
+from . import agent
+from .cluster import Cluster
+
+# Longer than a ZooKeeper session, and shorter than the master's 75 seconds for an agent.
+PARTITION_SECONDS = 20
+FEATURES = {"task_options", "images", "mounts", "bridge_network"}
+
+
+@dataclass(frozen=True)
+class Programs:
+    tested: Path
+    last_release: Path | None
+
+
+Event = Callable[[Cluster, Programs], None]
+
+
+def restart_agent(cluster: Cluster, _: Programs) -> None:
+    cluster.agent.restart()
+
+
+def kill_agent(cluster: Cluster, _: Programs) -> None:
+    cluster.agent.kill()
+
+
+def restart_in_turn(cluster: Cluster, units: list[Unit], leader: Unit) -> None:
+    for unit in sorted(units, key=lambda unit: unit is leader):
+        unit.restart()
+        cluster.wait_for_replica(unit)
+
+
+def restart_masters(cluster: Cluster, _: Programs) -> None:
+    restart_in_turn(cluster, cluster.masters, cluster.leading_master())
+
+
+def kill_masters(cluster: Cluster, _: Programs) -> None:
+    kill_together(cluster.masters)
+
+
+def restart_job_servers(cluster: Cluster, _: Programs) -> None:
+    restart_in_turn(cluster, cluster.job_servers, cluster.leading_job_server())
+
+
+def kill_job_servers(cluster: Cluster, _: Programs) -> None:
+    kill_together(cluster.job_servers)
+
+
+def kill_together(units: list[Unit]) -> None:
+    for unit in units:
+        unit.stop(signal.SIGKILL)
+    for unit in units:
+        unit.launch()
+
+
+def signal_helpers(cluster: Cluster, argument: str, count: int, number: signal.Signals) -> None:
+    """Signals the programs that the agent runs with this argument, and waits until it has restarted them."""
+
+    def find() -> set[int]:
+        return {pid for pid, arguments in cluster.agent.host.processes().items() if argument in arguments}
+
+    before = find()
+    if len(before) != count:
+        raise ScenarioFailed(f"expected {count} processes with the argument {argument}, found {len(before)}")
+    for pid in before:
+        os.kill(pid, number)
+    wait_until(f"the agent has restarted {argument}", 90, lambda: len(find() - before) == count)
+
+
+def restart_csi_plugins(cluster: Cluster, _: Programs) -> None:
+    signal_helpers(cluster, "csi-plugin", 2, signal.SIGTERM)
+
+
+def kill_csi_plugins(cluster: Cluster, _: Programs) -> None:
+    signal_helpers(cluster, "csi-plugin", 2, signal.SIGKILL)
+
+
+def restart_module(cluster: Cluster, _: Programs) -> None:
+    signal_helpers(cluster, agent.MODULE_COMMAND.split()[-1], 1, signal.SIGTERM)
+
+
+def kill_module(cluster: Cluster, _: Programs) -> None:
+    signal_helpers(cluster, agent.MODULE_COMMAND.split()[-1], 1, signal.SIGKILL)
+
+
+def restart_zookeeper(cluster: Cluster, _: Programs) -> None:
+    cluster.zookeeper.restart()
+    cluster.run_until_success("mesos resolve")
+
+
+def failover(cluster: Cluster, _: Programs) -> None:
+    """The leaders hang until others have taken over."""
+    master = cluster.leading_master()
+    server = cluster.leading_job_server()
+    with master.paused(), server.paused():
+        cluster.leading_master([unit for unit in cluster.masters if unit is not master])
+        cluster.leading_job_server([unit for unit in cluster.job_servers if unit is not server])
+
+
+def partition(cluster: Cluster, _: Programs) -> None:
+    others = [host.name for host in cluster.hosts if host is not cluster.agent.host]
+    with cluster.network.partition([cluster.agent.name], others):
+        time.sleep(PARTITION_SECONDS)
+
+
+def reconfigure(cluster: Cluster, _: Programs) -> None:
+    cluster.configure_agent(resources="cpus:20;mem:8192;disk:1024;ports:[31000-31199]", attributes="rack:a")
+    cluster.agent.restart()
+    wait_until(
+        "the master has the new configuration",
+        90,
+        lambda: (cluster.agent_entry() or {}).get("attributes") == {"rack": "a"},
+    )
+
+
+def renew_certificates(cluster: Cluster, _: Programs) -> None:
+    cluster.run("mesos security rotate")
+    cluster.distribute_security_directories()
+    # The daemons reload their directories within a second.
+    time.sleep(3)
+    cluster.run("mesos security revoke")
+
+
+def restore(cluster: Cluster, _: Programs) -> None:
+    """Backs up both logs and restores them, with the commands of the manual."""
+    page = manual.read_procedures(manual.PAGE)
+    hosts = {
+        Machines.WORKSTATION: [cluster.workstation],
+        Machines.EVERY_MASTER: [unit.host for unit in cluster.masters],
+        Machines.EVERY_JOB_SERVER: [unit.host for unit in cluster.job_servers],
+    }
+    for procedure in (Procedure.BACK_UP, Procedure.RESTORE_REGISTRY, Procedure.RESTORE_JOB_LOG):
+        for step in page[procedure]:
+            for host in hosts[step.machines]:
+                cluster.run(step.script, host)
+
+
+def diagnose(cluster: Cluster, options: str = "") -> set[str]:
+    """Returns the codes of the findings of `mesos doctor` about a change of release."""
+    report = json.loads(cluster.attempt(f"mesos doctor --json {options}").stdout)
+    return {it["code"] for it in report["findings"] if it["code"].startswith(("upgrade", "rollback"))}
+
+
+def expect(description: str, found: set[str], expected: set[str]) -> None:
+    if found != expected:
+        raise ScenarioFailed(f"{description}: {sorted(found)} instead of {sorted(expected)}")
+
+
+def upgrade(cluster: Cluster, programs: Programs) -> None:
+    cluster.install(programs.tested)
+    expect("the findings before an upgrade", diagnose(cluster), set())
+    restart_masters(cluster, programs)
+    cluster.settle()
+    listed = json.loads(cluster.run("mesos agents --features --json"))["agents"][0]
+    expect("the features of the older agent", set(listed.get("features", [])), FEATURES)
+    restart_agent(cluster, programs)
+    restart_job_servers(cluster, programs)
+    if cluster.is_secure:
+        cluster.settle()
+        cluster.run("mesos security sync")
+
+
+def roll_back(cluster: Cluster, programs: Programs) -> None:
+    assert programs.last_release is not None
+    expect("the findings before a rollback", diagnose(cluster, "--rollback 0.1.2"), {"rollback-csi-tasks"})
+    cluster.install(programs.last_release)
+    restart_job_servers(cluster, programs)
+    restart_agent(cluster, programs)
+    restart_masters(cluster, programs)
+
+
+RESTARTS: list[Event] = [
+    restart_agent,
+    kill_agent,
+    restart_masters,
+    kill_masters,
+    restart_job_servers,
+    kill_job_servers,
+    restart_csi_plugins,
+    kill_csi_plugins,
+    restart_module,
+    kill_module,
+]
+OTHERS: list[Event] = [restart_zookeeper, failover, partition, reconfigure, renew_certificates, restore]
+SECURE_ONLY: list[Event] = [renew_certificates]
+ALL = [*RESTARTS, *OTHERS, roll_back, upgrade]
+
+
+def name_of(event: Event) -> str:
+    return event.__name__.replace("_", "-")
