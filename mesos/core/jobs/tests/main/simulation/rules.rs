@@ -95,7 +95,7 @@ impl Rules {
 
     pub(super) fn check(&mut self, harness: &Harness, observation: Option<Observation>) {
         self.awaited_agents.retain(|agent| !harness.cluster.condition(agent).is_registered());
-        self.check_wait(observation.as_ref());
+        self.check_wait(harness, observation.as_ref());
         match observation {
             Some(Observation::Kill(task)) => self.check_stop(harness, &task),
             Some(Observation::Launch(task)) => {
@@ -109,11 +109,12 @@ impl Rules {
 
     /// Rule E: while an agent could contradict an outdated log, no instance with a volume starts, and no task is killed
     /// that the operator has not given up.
-    fn check_wait(&self, observation: Option<&Observation>) {
+    fn check_wait(&self, harness: &Harness, observation: Option<&Observation>) {
         let awaited = &self.awaited_agents;
         match observation.filter(|_| !awaited.is_empty()) {
             Some(Observation::Kill(task)) => {
-                assert!(self.doomed.contains(task), "rule E: {task} is killed while {awaited:?} are absent");
+                let is_harmless = self.doomed.contains(task) || !harness.cluster.tasks.contains_key(task);
+                assert!(is_harmless, "rule E: {task} is killed while {awaited:?} are absent");
             }
             Some(Observation::Launch(task)) => {
                 let id = &task.task_id.value;
