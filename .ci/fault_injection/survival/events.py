@@ -147,6 +147,14 @@ def restore(cluster: Cluster, _: Programs) -> None:
             for host in hosts[step.machines]:
                 cluster.run(step.script, host)
 
+    def has_stopped_waiting() -> bool:
+        status = cluster.get(cluster.leading_job_server(), "/jobs/v1/server")
+        return status is not None and not status.get("waiting") and not status.get("disconnected")
+
+    # Nothing is killed during the wait, so the checks follow it.
+    cluster.settle()
+    wait_until("the job server has stopped waiting for agents", 150, has_stopped_waiting)
+
 
 def diagnose(cluster: Cluster, options: str = "") -> set[str]:
     """Returns the codes of the findings of `mesos doctor` about a change of release."""
