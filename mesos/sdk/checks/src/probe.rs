@@ -140,15 +140,25 @@ fn http(scheme: &str, address: IpAddr, port: u32, path: Option<&str>) -> Probe {
     Probe::Http { url, headers: HeaderMap::new() }
 }
 
+/// A timeout is counted in steps, so that at most one of them passes while the container is frozen, as for a snapshot.
+const TIMEOUT_STEP: Duration = Duration::from_millis(250);
+
 /// Runs a probe with an optional timeout, and returns [`Outcome::TimedOut`] if it expires.
 ///
 /// # Cancel safety
 ///
 /// As cancel safe as `probe`, which is dropped on timeout.
 pub async fn within(timeout: Option<Duration>, probe: impl Future<Output = Outcome>) -> Outcome {
-    match timeout {
-        Some(timeout) => tokio::time::timeout(timeout, probe).await.unwrap_or(Outcome::TimedOut),
-        None => probe.await,
+    let Some(mut left) = timeout else { return probe.await };
+    let mut probe = std::pin::pin!(probe);
+    loop {
+        let step = left.min(TIMEOUT_STEP);
+        left -= step;
+        match tokio::time::timeout(step, &mut probe).await {
+            Ok(outcome) => return outcome,
+            Err(_) if left.is_zero() => return Outcome::TimedOut,
+            Err(_) => {}
+        }
     }
 }
 
@@ -224,6 +234,17 @@ mod tests {
             |text: &str| Probe::Command(CommandInfo { value: Some(text.into()), ..Default::default() });
         assert_eq!(run_probe(command("known"), None).await, Outcome::Exited(7));
         assert_eq!(run_probe(command("other"), Some(Duration::ZERO)).await, Outcome::TimedOut);
+    }
+
+    #[tokio::test]
+    async fn time_during_which_the_checker_is_frozen_does_not_count() {
+        let frozen = async {
+            tokio::task::yield_now().await;
+            std::thread::sleep(Duration::from_millis(2100));
+            tokio::time::sleep(Duration::from_millis(10)).await;
+            Outcome::Connected
+        };
+        assert_eq!(within(Some(Duration::from_secs(2)), frozen).await, Outcome::Connected);
     }
 
     #[test]
