@@ -185,7 +185,7 @@ pub(in crate::http) async fn import(
 }
 
 /// Describes a failed import for the client, if the archive was the cause.
-pub(super) fn fault_of_archive(failure: &Failure, bytes: u64) -> Option<String> {
+fn fault_of_archive(failure: &Failure, bytes: u64) -> Option<String> {
     let too_small = || format!("the files do not fit into a volume of {bytes} bytes: increase its size");
     match failure.error().downcast_ref()? {
         ArchiveError::TooLarge(_) => Some(too_small()),

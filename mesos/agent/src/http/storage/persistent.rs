@@ -10,14 +10,13 @@ use mesos_access::Action;
 use mesos_api::ext::v1::StorageVolume;
 use mesos_api::v1::resource::disk_info::source;
 use mesos_daemon::requests::Audit;
+use mesos_fetcher::ArchiveError;
 use mesos_resources::Resource;
 use mesos_storage::disks::describe;
 use mesos_workload::Workload;
 use stout::error::chain;
 
-use super::archives::{
-    CHUNK_BYTES, CHUNKS_MAX, TAR, fault_of_archive, parameters, receive_archive, send_archive,
-};
+use super::archives::{CHUNK_BYTES, CHUNKS_MAX, TAR, parameters, receive_archive, send_archive};
 use super::permissions::{of_creator, of_role};
 use super::{authorize, not_found};
 use crate::freeze::Users;
@@ -183,15 +182,12 @@ async fn replace_files(
     let node = agent.node().clone();
     let (directory, new) = (volume.directory.clone(), staging.clone());
     let is_empty = on_disk(&node, move || prepare(&directory, &new)).await?;
-    let bytes = describe(&volume.resource).bytes();
     let swapped = async {
         if !is_empty && !may_erase {
             return Err(Response::conflict("The volume is not empty: --force replaces its files"));
         }
-        receive_archive(node.clone(), body, staging.clone(), bytes).await.map_err(|error| {
-            let fault = fault_of_archive(&error, bytes);
-            fault.map_or_else(|| Response::internal_server_error(error.to_string()), Response::bad_request)
-        })?;
+        // An export has no limit either: a volume can hold sparse files, and more than its size unless that is enforced.
+        receive_archive(node.clone(), body, staging.clone(), u64::MAX).await.map_err(archive_error)?;
         let (directory, new) = (volume.directory.clone(), staging.clone());
         on_disk(&node, move || {
             os::exchange(&new, &directory).and_then(|()| os::flush_file_system(&directory))
@@ -200,6 +196,17 @@ async fn replace_files(
     };
     let outcome = swapped.await;
     on_disk(&node, move || std::fs::remove_dir_all(staging)).await.and(outcome)
+}
+
+fn archive_error(failure: Failure) -> ErrorResponse {
+    match failure.error().downcast_ref() {
+        Some(ArchiveError::Write { source, .. }) if source.kind() == io::ErrorKind::StorageFull => {
+            Response::conflict("The agent's disk has no room for the archive's files beside the present ones")
+        }
+        Some(error @ ArchiveError::Write { .. }) => Response::internal_server_error(chain(error)),
+        Some(error) => Response::bad_request(chain(error)),
+        None => Response::internal_server_error(failure.to_string()),
+    }
 }
 
 /// Creates an empty staging directory that only the agent can reach, and returns whether the volume is empty.
