@@ -110,6 +110,14 @@ fn rollback(facts: &Facts, release: EarlierRelease) -> Vec<Finding> {
             "bring back the agents in 'mesos agents --awaited' first",
         ));
     }
+    for (name, _) in facts.stored_jobs.iter().filter(|(_, job)| !job.undecided_instances.is_empty()) {
+        findings.push(Finding::error(
+            "rollback-duplicate-volumes",
+            &format!("job {name}"),
+            "an instance has volumes on several agents, and the older job server may kill the task with the current data",
+            "select the data to keep with 'mesos job pin'",
+        ));
+    }
     findings.extend(
         facts
             .stored_jobs
