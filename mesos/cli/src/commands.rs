@@ -25,7 +25,7 @@ mod ps;
 mod quota;
 mod run;
 mod secrets;
-mod security;
+pub(crate) mod security;
 mod status;
 mod version;
 mod volumes;

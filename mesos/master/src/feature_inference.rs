@@ -25,8 +25,7 @@ const SEARCH_INTERVAL: Duration = Duration::from_millis(200);
 const RETRY_DELAY: Duration = Duration::from_secs(15);
 const FLAGS_BYTES_MAX: usize = 4 << 20;
 
-/// A flag with a default value, and a route that streams its request. Both came with task options.
-const FLAG_OF_TASK_OPTIONS: &str = "volume_freeze_timeout";
+/// A route that streams its request, and that came with task options.
 const ROUTE_OF_TASK_OPTIONS: &str = "api/ext/v1/storage/import";
 
 /// The results so far, by agent.
@@ -137,7 +136,7 @@ async fn ask(client: Client, agent: String) -> Result<BTreeSet<Feature>, ClientE
     if response.status == StatusCode::OK
         && let Ok(body) = serde_json::from_slice::<Value>(&response.bytes(FLAGS_BYTES_MAX).await?)
     {
-        return Ok(features_in(&body["flags"]));
+        return Ok(Settings::of_flags(&body["flags"]).features());
     }
     // The master has no credentials for agents. A route that streams its request rejects an encoding before it
     // authenticates, and no other route responds with this status.
@@ -149,15 +148,4 @@ async fn ask(client: Client, agent: String) -> Result<BTreeSet<Feature>, ClientE
         StatusCode::UNSUPPORTED_MEDIA_TYPE => Feature::ALL.into(),
         _ => [Feature::Images, Feature::Mounts].into(),
     })
-}
-
-fn features_in(flags: &Value) -> BTreeSet<Feature> {
-    let text = |name: &str| flags[name].as_str().unwrap_or_default();
-    let settings = Settings {
-        has_task_options: flags.get(FLAG_OF_TASK_OPTIONS).is_some(),
-        image_providers: text("image_providers"),
-        isolation: text("isolation"),
-        has_bridge: !text("bridge_network").is_empty(),
-    };
-    settings.features()
 }

@@ -2,7 +2,7 @@
 
 mod authority;
 mod can;
-pub(super) mod check;
+pub(crate) mod check;
 mod members;
 mod publish;
 mod teams;

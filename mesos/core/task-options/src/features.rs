@@ -62,7 +62,19 @@ pub struct Settings<'a> {
     pub has_bridge: bool,
 }
 
-impl Settings<'_> {
+impl<'a> Settings<'a> {
+    /// Reads the `flags` object of an agent's `/flags`.
+    pub fn of_flags(flags: &'a serde_json::Value) -> Self {
+        let text = |name: &str| flags[name].as_str().unwrap_or_default();
+        Self {
+            // This flag has a default value, and came with task options.
+            has_task_options: flags.get("volume_freeze_timeout").is_some(),
+            image_providers: text("image_providers"),
+            isolation: text("isolation"),
+            has_bridge: !text("bridge_network").is_empty(),
+        }
+    }
+
     /// Returns the features of an agent with these settings.
     pub fn features(self) -> BTreeSet<Feature> {
         let lists = |list: &str, item: &str| list.split(',').any(|it| it.trim().eq_ignore_ascii_case(item));

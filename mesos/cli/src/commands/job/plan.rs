@@ -12,12 +12,15 @@ use stout::Time;
 use super::client::{Client, file_path};
 use super::file::JobFile;
 use crate::api::Api;
+use crate::args::Master;
 use crate::args::job::File;
 use crate::output::{line, note, plain};
 use fit::Fit;
 
 /// The number of a schedule's next times that are shown.
 const NEXT_RUNS: usize = 3;
+
+const SUPPORT_CHECK_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
 pub(super) async fn plan(args: &File) -> Result<()> {
     let JobFile { mut spec, text, origin } = super::file::read(&args.file)?;
@@ -128,4 +131,21 @@ fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
         lines.push(format!("canaries: {} before the others", spec.update.canaries.min(spec.count)));
     }
     lines
+}
+
+/// Fails if no agent can run the new version of a running service. The job server checks that too, but it does not know
+/// the features of an agent before release 0.1.3 that requires authentication, or any under an older master.
+pub(super) async fn refuse_unsupported_update(client: &Client, master: &Master, spec: &Spec) -> Result<()> {
+    if !spec.kind.is_service() || spec.required_features().is_empty() {
+        return Ok(());
+    }
+    let is_running = client.status(&spec.name).await.is_ok_and(|status| status.summary.healthy > 0);
+    if !is_running {
+        return Ok(());
+    }
+    // An operator without access to the master can still apply files.
+    match tokio::time::timeout(SUPPORT_CHECK_TIMEOUT, fit::general_lack(master, spec)).await {
+        Ok(Some(lack)) => bail!("the job is unchanged, because no agent can run this version: {lack}"),
+        Ok(None) | Err(_) => Ok(()),
+    }
 }

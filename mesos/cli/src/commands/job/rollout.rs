@@ -64,6 +64,7 @@ pub(super) async fn apply(Waited { what, detach }: &Waited<File>) -> Result<()> 
         note(&plain(&format!("warning: {warning}")));
     }
     let client = Client::new(&what.server).await?;
+    super::plan::refuse_unsupported_update(&client, &what.server.master, &spec).await?;
     let rollout =
         client.post(&file_path("apply", what), &text).await.map_err(|error| origin.explain(error))?;
     let submission = Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false };

@@ -68,7 +68,7 @@ pub(crate) async fn examine_as(role: Role, api: &Api) -> Result<Daemon> {
     })
 }
 
-async fn flags(role: Role, api: &Api) -> Result<Map<String, Value>> {
+pub(crate) async fn flags(role: Role, api: &Api) -> Result<Map<String, Value>> {
     // A job server can share the port of a master.
     let path = if role == Role::Framework { "/jobs/flags" } else { "/flags" };
     let body = match api.identified().endpoint(Method::GET, path).await {

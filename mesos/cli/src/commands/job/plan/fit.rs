@@ -14,6 +14,7 @@ use mesos_task_options::features::Feature;
 
 use crate::agent_directory;
 use crate::api::Api;
+use crate::args::Master;
 use crate::commands::agent_name;
 
 pub(super) struct Fit {
@@ -97,6 +98,14 @@ fn unchecked(spec: &Spec) -> Vec<String> {
     items
 }
 
+/// Describes what all matching agents lack, if none can run the job.
+pub(super) async fn general_lack(master: &Master, spec: &Spec) -> Option<String> {
+    let master = Api::master(master).await.ok()?;
+    let mut agents = agent_name::agents(&master).await.ok()?;
+    let lack = keep_supporting_agents(&master, spec, &mut agents, &mut Vec::new()).await;
+    lack.filter(|_| !agents.iter().any(|agent| Capacity::matches(spec, agent)))
+}
+
 /// Removes the agents that lack a feature, and describes them if there are any.
 async fn keep_supporting_agents(
     master: &Api,
@@ -108,7 +117,6 @@ async fn keep_supporting_agents(
     if required.is_empty() {
         return None;
     }
-    // An older master has no directory.
     let directory = agent_directory::with_features(master).await.unwrap_or_default();
     let mut announced = BTreeMap::new();
     for agent in directory.agents.iter().filter(|agent| agent.feature_source() != FeatureSource::None) {
