@@ -2,6 +2,7 @@
 
 mod cycle;
 mod error;
+mod retry;
 mod ticket;
 mod timed_ask;
 pub(crate) mod waits;
@@ -10,13 +11,14 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::bounded::{BoundedPid, Capacity, Refused, Sink};
+use crate::bounded::{Ask, BoundedPid, Capacity, Refused, Sink};
 use crate::runner::Body;
 use crate::runtime::Wakeup;
 use crate::supervision::{Child, Handle};
 use crate::{AsyncHandler, Context, Future, Pid, Process, Promise};
 
 pub use error::{TimedAskError, TimedAskErrorKind};
+pub use retry::Retryable;
 pub(crate) use sealed::Mailbox;
 pub(crate) use ticket::Ticket;
 pub use timed_ask::TimedAsk;
@@ -67,6 +69,47 @@ pub trait Address<P> {
     #[doc(hidden)]
     fn next_mailbox(&self) -> Mailbox<P> {
         self.mailbox()
+    }
+
+    /// Sends `f` without waiting, and returns whether it is queued. If the mailbox is full or no actor will handle
+    /// `f`, it becomes a [dead letter](crate::DeadLetter). To wait for capacity, use [`send`](Address::send).
+    fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool
+    where
+        Self: Sized,
+        P: Process,
+    {
+        self.mailbox().0.tell(Box::new(|body| f(&mut body.process, &mut body.cx)))
+    }
+
+    /// Like [`Address::tell`], for an [async handler](AsyncHandler).
+    fn tell_async(&self, f: impl AsyncHandler<P, ()>) -> bool
+    where
+        Self: Sized,
+        P: Process,
+    {
+        self.mailbox().0.tell(Box::new(|body| body.cx.queue_async(None, f)))
+    }
+
+    /// Sends `f` and returns a future of its result, like [`Pid::ask`]. If the mailbox is full, the future waits for
+    /// capacity.
+    fn ask<R: Send + 'static>(&self, f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static) -> Ask<R>
+    where
+        Self: Sized,
+        P: Process,
+    {
+        let (reply, future) = Promise::reply();
+        let job = Box::new(|body: &mut Body<P>| reply.set_with(|| f(&mut body.process, &mut body.cx)));
+        self.next_mailbox().0.ask_now(future, job)
+    }
+
+    /// Like [`Address::ask`], for an [async handler](AsyncHandler).
+    fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Ask<R>
+    where
+        Self: Sized,
+        P: Process,
+    {
+        let (reply, future) = Promise::reply();
+        self.next_mailbox().0.ask_now(future, Box::new(|body| body.cx.queue_async(Some(reply), f)))
     }
 
     /// Sends `f` without waiting for capacity. Success means that it is queued.

@@ -27,7 +27,8 @@ pub(crate) fn spawn(node: &Node) {
         let help = "Lists the processes of this node with their queued events, the number of events handled \
              (handled), the time spent in handlers (busy_secs), and the time spent runnable but waiting \
              to be scheduled (waited_secs). Both times are sampled every 10 ms, so they are correct on \
-             average, with an error of about sqrt(10 ms * time).";
+             average, with an error of about sqrt(10 ms * time). A keyed actor or a worker of a pool also has \
+             its key, and the number of messages in its queue (backlog).";
         Endpoints::new("__processes__").page(in_realm(Route::new("").help(help)), move |_| processes(&node))
     };
     let profiler = {
@@ -129,6 +130,10 @@ fn processes(node: &WeakNode) -> Reply {
                 "busy_secs": process.shared().busy().as_secs_f64(),
                 "waited_secs": process.shared().waited().as_secs_f64(),
             });
+            if let Some(queue) = process.shared().queue() {
+                row["backlog"] = json!(queue.backlog());
+                row["key"] = json!(queue.key());
+            }
             if let Some(asks) = node.asks() {
                 let (waits_for, ring) = asks.report(&**process);
                 row["waits_for"] = json!(waits_for);

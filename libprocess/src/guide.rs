@@ -2,15 +2,18 @@
 //!
 //! | Chapter | Subject |
 //! |---|---|
-//! | [`messages`] | replies, async handlers, timeouts, retries and cancellation |
+//! | [`messages`] | the four ways to send, async handlers, timeouts, retries and cancellation |
 //! | [`tasks`] | futures, streams, blocking work and timers that run beside an actor |
 //! | [`failures`] | panics, supervisors and graceful shutdown |
 //! | [`many_actors`] | an actor per key, pools, names and groups |
+//! | [`keyed_state`] | loading and saving the state of keyed actors |
 //! | [`backpressure`] | bounded mailboxes, and messages that are not delivered |
 //! | [`http`] | routes on actors, and tower and axum services, including WebSocket |
+//! | [`grpc`] | gRPC clients and servers |
 //! | [`remote`] | messages and calls between machines |
 //! | [`observability`] | logs, distributed tracing and queue statistics |
-//! | [`testing`] | tokio's paused time, a virtual clock and simulation |
+//! | [`testing`] | tokio's paused time and a virtual clock |
+//! | [`simulation`] | many nodes, faults and schedules, reproducible from a seed |
 //! | [`migrating`] | equivalents in kameo, ractor, actix and C++ libprocess |
 //!
 //! # Your first actor
@@ -70,7 +73,7 @@
 //! use only the actor core, disable them:
 //!
 //! ```toml
-//! libprocess = { version = "0.1", default-features = false }
+//! libprocess = { path = "../mesos/libprocess", default-features = false }
 //! ```
 //!
 //! Actors behave the same with any set of features. Without `http`, a node does not listen on a socket.
@@ -79,11 +82,14 @@
 
 pub mod backpressure;
 pub mod failures;
+pub mod grpc;
 pub mod http;
+pub mod keyed_state;
 pub mod many_actors;
 pub mod messages;
 pub mod migrating;
 pub mod observability;
 pub mod remote;
+pub mod simulation;
 pub mod tasks;
 pub mod testing;

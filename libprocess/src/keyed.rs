@@ -24,8 +24,8 @@
 //! let carts = Keyed::builder(Duration::from_secs(600), create).spawn(&node);
 //!
 //! let cart = carts.get("user-1".to_owned());
-//! cart.send(|cart, _cx| cart.items.push("tea")).await?;
-//! let items = cart.ask_timeout(Duration::from_secs(30), |cart, _cx| cart.items.clone()).await?;
+//! cart.tell(|cart, _cx| cart.items.push("tea"));
+//! let items = cart.ask(|cart, _cx| cart.items.clone()).await?;
 //! assert_eq!(items, ["tea"]);
 //! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
 //! ```
@@ -35,6 +35,12 @@
 //! An actor is idle if no message is queued for its key, no handler of such a message is running, and it owes no
 //! [deferred reply](Address::ask_future_timeout). Its own timers and tasks do not keep it running. An idle actor is
 //! [shut down](crate::Pid::shutdown) gracefully. A key without an actor or a handle uses no memory.
+//!
+//! # Many stops at once
+//!
+//! At first, 256 actors stop at a time. That number grows while their stops are fast, and shrinks while they wait for each
+//! other, as for a database connection. An idle actor keeps handling messages until its turn comes. The
+//! [guide](crate::guide::keyed_state) shows how to load and save state.
 //!
 //! # Failed starts
 //!
@@ -52,11 +58,13 @@ use parking_lot::Mutex;
 
 use crate::address::Mailbox;
 use crate::bounded::{Bound, Capacity};
+use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, ChildSpec, Shutdown};
-use crate::workers::{Factory, Lifetime, Managed, Settings, WorkQueue};
-use crate::{Address, Future, Node, Process};
+use crate::workers::{AnyManaged, Factory, Lifetime, Managed, Settings, WorkQueue};
+use crate::{Address, Exit, Future, Node, Process};
 
 type Create<K, P> = Box<dyn Fn(&K) -> P + Send + Sync>;
+type OnUncleanExit<K> = Box<dyn Fn(&K, &Exit) + Send + Sync>;
 
 /// The bounds on a key. `Debug` names the key in errors and logs.
 pub trait Key: Clone + Eq + Hash + fmt::Debug + Send + Sync + 'static {}
@@ -72,6 +80,7 @@ pub struct Keyed<K, P>(Arc<Inner<K, P>>);
 struct Inner<K, P> {
     managed: Arc<Managed<P>>,
     create: Create<K, P>,
+    on_unclean_exit: Option<OnUncleanExit<K>>,
     /// A queue exists while it has a message, an actor or a handle.
     queues: Mutex<HashMap<K, Weak<WorkQueue<P>>>>,
 }
@@ -84,6 +93,7 @@ pub struct KeyedPid<P>(Arc<WorkQueue<P>>);
 #[must_use = "a builder does nothing until you call `spawn` or `supervised`"]
 pub struct KeyedBuilder<K, P> {
     create: Create<K, P>,
+    on_unclean_exit: Option<OnUncleanExit<K>>,
     settings: Settings,
 }
 
@@ -97,7 +107,7 @@ impl<K: Key, P: Process> Keyed<K, P> {
         create: impl Fn(&K) -> P + Send + Sync + 'static,
     ) -> KeyedBuilder<K, P> {
         let settings = Settings::new(1, Lifetime::UntilIdleFor(idle_timeout));
-        KeyedBuilder { create: Box::new(create), settings }
+        KeyedBuilder { create: Box::new(create), on_unclean_exit: None, settings }
     }
 
     /// Returns the handle of a key. Its actor starts with the first message.
@@ -115,12 +125,23 @@ impl<K: Key, P: Process> Keyed<K, P> {
 
     /// Returns the number of keys whose actor is starting, running or stopping.
     pub fn active(&self) -> usize {
-        self.0.managed.workers()
+        self.0.managed.active()
+    }
+
+    /// Stops the actor of a key gracefully, after the messages that are queued now. Later messages go to a successor.
+    ///
+    /// The future completes when the actor has exited, or at once if the key has none. It fails if the actor has not
+    /// completed [`on_stop`](Process::on_stop).
+    #[doc(alias("passivate", "deactivate"))]
+    pub fn stop(&self, key: &K) -> Future<()> {
+        let queue = self.0.queues.lock().get(key).and_then(Weak::upgrade);
+        queue.map_or_else(|| Future::ready(()), |queue| queue.stop())
     }
 
     /// Rejects new messages, and stops all actors after they have handled the queued ones. Deferred replies get half
     /// of the timeout. The future completes when they have stopped, or when the
-    /// [shutdown timeout](KeyedBuilder::shutdown) has expired.
+    /// [shutdown timeout](KeyedBuilder::shutdown) has expired. It fails if an [`on_stop`](Process::on_stop) has failed,
+    /// or if the timeout has cut off an actor.
     pub fn shutdown(&self) -> Future<()> {
         self.0.managed.shutdown()
     }
@@ -134,9 +155,48 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
     }
 
     /// Sets how long an actor may take to stop, which is also the limit for a [shutdown](Keyed::shutdown) of all of
-    /// them. The default is five seconds.
+    /// them.
+    ///
+    /// By default, both are cut off after five seconds without progress. The stop of an actor makes progress while
+    /// stops that began before it complete, so it can wait behind them for a store.
     pub fn shutdown(mut self, shutdown: Shutdown) -> Self {
-        self.settings.shutdown = shutdown;
+        self.settings.shutdown = Some(shutdown);
+        self
+    }
+
+    /// Cancels an [`on_start`](Process::on_start) that takes longer, which counts as a failed start. By default there
+    /// is no limit, so a start that hangs blocks its key.
+    pub fn start_timeout(mut self, timeout: Duration) -> Self {
+        self.settings.start_timeout = Some(timeout);
+        self
+    }
+
+    /// Limits the number of actors, to at least one. To make room, the idle actor that was used least recently is
+    /// stopped gracefully. While none is idle, the messages of other keys wait, so a handler that asks another key
+    /// should use a timeout.
+    #[doc(alias("lru", "evict", "capacity"))]
+    pub fn max_active(mut self, actors: usize) -> Self {
+        self.settings.workers_max = Some(actors.max(1));
+        self
+    }
+
+    /// Limits how many actors stop at a time, to at least one, for a store that rejects more.
+    pub fn max_concurrent_stops(mut self, stops: usize) -> Self {
+        self.settings.stops_max = stops.max(1);
+        self
+    }
+
+    /// Runs the actors on up to this many threads of their own, so that handlers that block do not delay other actors.
+    /// It has no effect on a node with a custom scheduler or with tokio's time.
+    pub fn blocking_threads(mut self, threads: usize) -> Self {
+        self.settings.threads = Some(BlockingThreads::new(threads));
+        self
+    }
+
+    /// Sets a hook for each actor that has started and then exits without completing [`on_stop`](Process::on_stop), so
+    /// that its unsaved state is lost. It runs before the successor starts, and must return quickly.
+    pub fn on_unclean_exit(mut self, hook: impl Fn(&K, &Exit) + Send + Sync + 'static) -> Self {
+        self.on_unclean_exit = Some(Box::new(hook));
         self
     }
 
@@ -161,7 +221,8 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
     }
 
     /// Like [`KeyedBuilder::spawn`], but also returns a child for a [supervisor](crate::supervision) on `node`. The
-    /// actors then start after the children before it, such as a database connection, and stop before them.
+    /// actors then start after the children before it, such as a database connection, and stop before them. While the
+    /// supervisor restarts them, messages wait and subscriptions stay.
     pub fn supervised(self, node: &Node, name: &str) -> (Keyed<K, P>, ChildSpec<impl Process + use<K, P>>) {
         let keyed = self.build(node);
         let child = keyed.0.managed.child_spec(name, None);
@@ -170,7 +231,12 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
 
     fn build(self, node: &Node) -> Keyed<K, P> {
         let managed = Managed::new(node, self.settings);
-        Keyed(Arc::new(Inner { managed, create: self.create, queues: Mutex::default() }))
+        Keyed(Arc::new(Inner {
+            managed,
+            create: self.create,
+            on_unclean_exit: self.on_unclean_exit,
+            queues: Mutex::default(),
+        }))
     }
 }
 
@@ -185,8 +251,18 @@ impl<K: Key, P: Process> Factory<P> for KeyFactory<K, P> {
         format!("{} {:?}", P::ID_PREFIX, self.key)
     }
 
+    fn key(&self) -> Option<String> {
+        Some(format!("{:?}", self.key))
+    }
+
     fn create(&self) -> P {
         (self.keyed.create)(&self.key)
+    }
+
+    fn exited_uncleanly(&self, exit: &Exit) {
+        if let Some(hook) = &self.keyed.on_unclean_exit {
+            hook(&self.key, exit);
+        }
     }
 }
 

@@ -158,7 +158,7 @@ mod tracked;
 mod upid;
 mod workers;
 
-pub use address::{Address, TimedAsk, TimedAskError, TimedAskErrorKind};
+pub use address::{Address, Retryable, TimedAsk, TimedAskError, TimedAskErrorKind};
 pub use clock::{Clock, Timer};
 pub use context::{AsyncHandler, AsyncMessageHandler, Context, Monitor, TaskHandle};
 pub use exit::Exit;

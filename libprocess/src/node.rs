@@ -80,6 +80,7 @@ struct Inner {
     groups: Groups,
     dead_letters: dead_letters::DeadLetters,
     drain: graceful::Drain,
+    managers: crate::workers::Managers,
     /// The wait-for graph, if deadlock detection is enabled.
     asks: Option<Asks>,
     /// The counter for the ids of exit hooks and traced events.
@@ -143,6 +144,10 @@ impl Node {
     /// there, and the address only identifies the node.
     pub fn address(&self) -> SocketAddr {
         self.inner.address
+    }
+
+    pub(crate) fn managers(&self) -> &crate::workers::Managers {
+        &self.inner.managers
     }
 
     /// Returns the hostname that is displayed to users and used in links.

@@ -3,10 +3,13 @@
 mod enqueue;
 mod hooks;
 mod lifecycle;
+pub(crate) mod lineage;
 mod repeat;
 #[cfg(feature = "http")]
 mod requests;
 mod shared;
+mod stop_limit;
+mod stop_progress;
 mod transitions;
 mod weak;
 
@@ -28,7 +31,9 @@ pub(crate) use lifecycle::{Lifecycle, Stage};
 pub use repeat::repeat_on;
 #[cfg(feature = "http")]
 pub(crate) use requests::request;
-pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared, supervise};
+pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared};
+pub(crate) use stop_progress::StopProgress;
+pub(crate) use transitions::{Supervision, Transitions, supervise};
 pub use weak::WeakPid;
 
 /// A typed handle to a local actor, used to send it messages.
@@ -196,7 +201,7 @@ impl<P: Process> Pid<P> {
     /// Terminates the actor after it has handled the messages that are already queued.
     pub fn terminate_after_queued(&self) {
         let _ = push(&self.shared, |body: &mut Body<P>| body.cx.terminate());
-        self.shared.note_stopping();
+        self.shared.note_draining();
     }
 
     /// Returns a future that completes when the actor has terminated and its state has been dropped. An actor

@@ -5,8 +5,6 @@
 //! and only the message that it was handling is lost.
 //!
 //! ```
-//! use std::time::Duration;
-//!
 //! use libprocess::pool::Pool;
 //! use libprocess::prelude::*;
 //!
@@ -16,17 +14,17 @@
 //! # libprocess::run(async {
 //! # let node = Node::builder().start().await?;
 //! let resizers = Pool::builder(2, || Resizer).spawn(&node);
-//! resizers.send_async(async |_resizer, _cx| std::future::pending().await).await?;
+//! resizers.tell_async(async |_resizer, _cx| std::future::pending().await);
 //! // The other worker takes all of these.
 //! for width in 0..10 {
-//!     let half = resizers.ask_timeout(Duration::from_secs(30), move |_resizer, _cx| width / 2).await?;
+//!     let half = resizers.ask(move |_resizer, _cx| width / 2).await?;
 //!     assert_eq!(half, width / 2);
 //! }
 //! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
 //! ```
 //!
-//! Workers that wait should use [async handlers](crate::AsyncHandler). Synchronous handlers run in parallel only up to
-//! the number of [worker threads](crate::runtime).
+//! Workers that wait should use [async handlers](crate::AsyncHandler). If their handlers block, as with a synchronous
+//! database client, mark the pool as [`blocking`](PoolBuilder::blocking).
 //!
 //! If a worker exits before it takes a message, its start is repeated after a [backoff](PoolBuilder::backoff). If no
 //! worker is running after [five attempts](PoolBuilder::start_attempts), the queued messages become
@@ -34,9 +32,11 @@
 
 use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::address::Mailbox;
 use crate::bounded::Bound;
+use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, ChildSpec, Shutdown};
 use crate::workers::{Factory, Lifetime, Managed, Settings, WorkQueue};
 use crate::{Address, Future, Node, Process};
@@ -79,7 +79,8 @@ impl<P: Process> Pool<P> {
 
     /// Rejects new messages, and stops the workers after they have handled the queued ones. Deferred replies get half
     /// of the timeout. The future completes when they have stopped, or when the
-    /// [shutdown timeout](PoolBuilder::shutdown) has expired.
+    /// [shutdown timeout](PoolBuilder::shutdown) has expired. It fails if an [`on_stop`](Process::on_stop) has failed
+    /// or was cut off.
     pub fn shutdown(&self) -> Future<()> {
         self.managed.shutdown()
     }
@@ -93,9 +94,23 @@ impl<P: Process> PoolBuilder<P> {
     }
 
     /// Sets how long a worker may take to stop, which is also the limit for a [shutdown](Pool::shutdown) of the pool.
-    /// The default is five seconds.
+    /// By default, both are cut off after five seconds without progress.
     pub fn shutdown(mut self, shutdown: Shutdown) -> Self {
-        self.settings.shutdown = shutdown;
+        self.settings.shutdown = Some(shutdown);
+        self
+    }
+
+    /// Cancels an [`on_start`](Process::on_start) that takes longer, which counts as a failed start. By default there
+    /// is no limit.
+    pub fn start_timeout(mut self, timeout: Duration) -> Self {
+        self.settings.start_timeout = Some(timeout);
+        self
+    }
+
+    /// Gives each worker a thread, so that all of them can block at once without delaying other actors. It has no
+    /// effect on a node with a custom scheduler or with tokio's time.
+    pub fn blocking(mut self) -> Self {
+        self.settings.threads = Some(BlockingThreads::new(self.settings.size));
         self
     }
 
@@ -121,7 +136,8 @@ impl<P: Process> PoolBuilder<P> {
 
     /// Like [`PoolBuilder::spawn`], but also returns a child for a [supervisor](crate::supervision) on `node`. The
     /// workers then start after the children before it, such as a database connection, and stop before them. The
-    /// children after it wait until the pool has [started](Pool::started).
+    /// children after it wait until the pool has [started](Pool::started). While the supervisor restarts the pool,
+    /// messages wait and subscriptions stay.
     pub fn supervised(self, node: &Node, name: &str) -> (Pool<P>, ChildSpec<impl Process + use<P>>) {
         let pool = self.build(node);
         let child = pool.managed.child_spec(name, Some(Arc::clone(&pool.queue)));

@@ -29,6 +29,11 @@ pub trait Process: Sized + Send + 'static {
     #[doc(alias = "inline")]
     const RUN_ON_CALLER_THREAD: bool = false;
 
+    /// Whether the actor answers its [deferred replies](crate::Pid::ask_future), such as long polls, in its stop hooks.
+    /// A graceful shutdown then runs those hooks at once, and does not wait for the replies first.
+    #[doc(alias = "long poll")]
+    const REPLIES_WHEN_STOPPING: bool = false;
+
     /// Called before the first event. Install message handlers, routes and links here.
     fn initialize(&mut self, _cx: &mut Context<Self>) {}
 

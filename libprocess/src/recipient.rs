@@ -96,13 +96,18 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
                 let Some(Reply { promise, ticket }) = reply else {
                     return sink.push_job(permit, Wakeup::Pool, job(message, None));
                 };
-                let mut job = job(message, Some(promise));
-                if let Some(ticket) = ticket {
-                    job = ticket.guard(job);
+                let job = job(message, Some(promise));
+                match ticket {
+                    Some(ticket) => sink.push_ask(permit, ticket, job),
+                    None => sink.push_job(permit, Wakeup::Nearby, job),
                 }
-                sink.push_job(permit, Wakeup::Nearby, job)
             }),
         }
+    }
+
+    /// Sends a message like [`Address::tell`]. Returns `false` if it was dropped.
+    pub fn tell(&self, message: M) -> bool {
+        self.mailbox.reserve_for_tell().is_some_and(|permit| (self.deliver)(permit, message, None))
     }
 
     /// Sends a message without waiting for capacity.

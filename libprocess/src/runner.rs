@@ -10,8 +10,8 @@ use crate::future::take_abandoned_reply;
 use crate::mailbox::{BodyRef, Cell, Drive, Inbox, Turn};
 use crate::node::{Running, cleanup};
 use crate::panic::{self, Panic};
-use crate::pid::{AnyProcess, Shared, Stage};
-use crate::runtime::{Runtime, Slice, ticks, with_budget};
+use crate::pid::{AnyProcess, Shared, Stage, lineage};
+use crate::runtime::{Runtime, Slice, Work, ticks, with_budget};
 use crate::{Context, DeadLetterReason, Exit, Failure, Process};
 
 /// The part of an actor that only the running thread accesses. `process` is dropped before `cx`, whose
@@ -47,6 +47,12 @@ impl<P: Process> Drive<Body<P>> for Shared {
     type Place = Runtime;
 
     fn run(mut turn: Turn<Self, Body<P>>) -> Option<Turn<Self, Body<P>>> {
+        if turn.cell().lifecycle.blocks()
+            && let Some(threads) = turn.cell().other_threads()
+        {
+            threads.schedule(Work::from(turn));
+            return None;
+        }
         let began = ticks();
         let mut slice = Slice::new(began);
         turn.cell().note_run(began);
@@ -200,7 +206,11 @@ fn advance<P: Process>(
                 lifecycle.enter(Stage::Stopping);
                 place.begin(|body| Box::pin(body.process.on_stop(&mut body.cx)));
             }
-            (Stage::Initializing, true) | (Stage::Stopping, _) => return Some(Next::End),
+            (Stage::Stopping, _) => {
+                lifecycle.enter(Stage::Stopped);
+                return Some(Next::End);
+            }
+            (Stage::Initializing, true) | (Stage::Stopped, _) => return Some(Next::End),
         }
     }
 }
@@ -211,8 +221,13 @@ fn poll_handler(
     identity: usize,
     poll: &mut dyn FnMut() -> Poll<Result<(), Failure>>,
 ) -> Poll<Result<(), Failure>> {
+    let _starting =
+        actor.transitions().filter(|_| actor.lifecycle.stage() < Stage::Running).map(lineage::enter);
+    let has_tokio_budget = actor.node.runtime().has_tokio_budget();
     let polled = waits::in_handler(&actor.lifecycle, identity, || {
-        with_budget(|| if actor.lifecycle.is_ending() { actor.node.run_stop_hook(poll) } else { poll() })
+        with_budget(has_tokio_budget, || {
+            if actor.lifecycle.is_ending() { actor.node.run_stop_hook(poll) } else { poll() }
+        })
     });
     if polled.is_ready() {
         waits::end_handler(&actor.lifecycle, identity);
@@ -220,7 +235,7 @@ fn poll_handler(
         match actor.lifecycle.stage() {
             Stage::New | Stage::Initializing | Stage::Starting => transitions.note_waiting(),
             _ if actor.lifecycle.is_ending() => transitions.note_stopping(),
-            Stage::Running | Stage::Stopping => {}
+            Stage::Running | Stage::Stopping | Stage::Stopped => {}
         }
     }
     polled
@@ -258,6 +273,9 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
         }
         if let Some(failure) = cx.exit() {
             log_failure(cell, failure);
+            if cell.lifecycle.stage() == Stage::Stopping {
+                cell.node.note_abandoned_work();
+            }
         }
     }
     cell.log_drop_panic(canceled);
@@ -276,7 +294,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
 }
 
 fn log_failure(process: &Shared, failure: &Exit) {
-    error!(pid = %process.upid(), %failure, "process failed");
+    error!(pid = %process.upid(), key = process.key(), %failure, "process failed");
 }
 
 fn log_second_failure(process: &Shared, panic: &str) {

@@ -20,7 +20,7 @@
 //! * A slow handler stalls only its own worker. A monitor thread lets other workers take the work queued
 //!   behind it, and logs the actor's address after five seconds. If slow handlers stall all workers for 200
 //!   ms, the monitor starts another worker. Move long blocking calls to the [blocking thread
-//!   pool](crate::Context::run_blocking).
+//!   pool](crate::Context::run_blocking), or to a [pool of blocking workers](crate::pool::PoolBuilder::blocking).
 //! * Run long, low-priority work on a thread that has called [`lower_priority`].
 //!
 //! # Using tokio
@@ -31,7 +31,8 @@
 //!
 //! By default, handlers never run on tokio's threads. They can call `block_on`, `blocking_send` and
 //! `blocking_lock`, and a slow one delays no tokio task. Async handlers have tokio's cooperative budget, so like a tokio
-//! task, they must not wait for tokio's channels or sockets with another executor's `block_on`.
+//! task, they must not wait for tokio's channels or sockets with another executor's `block_on`. On a node with
+//! [`dedicated_workers`](crate::NodeBuilder::dedicated_workers) they can, because that budget does not apply.
 //!
 //! # Running on the caller's thread
 //!
@@ -55,6 +56,7 @@
 //! and a handler that never returns keeps the runtime from shutting down.
 
 mod background;
+mod blocking;
 mod budget;
 mod handoff;
 mod idle;
@@ -78,6 +80,7 @@ pub use background::lower_priority;
 pub use background::{give_way, step_aside};
 pub use scheduler::{Runnable, Scheduler};
 
+pub(crate) use blocking::BlockingThreads;
 pub(crate) use budget::{poll_budget, with_budget};
 pub(crate) use monitor::{TICK, WatchedNode, ticks};
 pub(crate) use slice::Slice;
@@ -184,6 +187,13 @@ impl Runtime {
     /// Returns `true` if the node uses a custom [`Scheduler`].
     pub(crate) fn is_own(&self) -> bool {
         matches!(self.queue, Queue::Custom(_))
+    }
+
+    /// Returns `false` if handlers may wait for tokio's resources with an executor of their own, which would hang once
+    /// tokio's budget is used up.
+    #[inline]
+    pub(crate) fn has_tokio_budget(&self) -> bool {
+        self.is_own() || !matches!(self.caller_thread, CallerThread::Never)
     }
 
     /// Returns the simulated duration of blocking work, if the node uses a custom [`Scheduler`].

@@ -83,6 +83,9 @@
 //! [`on_start`](crate::Process::on_start) and, for a nested supervisor, all of its children. Children that restart
 //! together do so in the same way. The supervisor handles messages in the meantime, including a shutdown.
 //!
+//! If a child sends an ask to a later sibling while it starts, or waits for it to be up, that sibling starts at once. A start
+//! that takes long is logged.
+//!
 //! A child that fails to start is restarted like any other. With [`Strategy::OneForOne`], the later children do not
 //! wait for its backoff. [`Pid::started`](crate::Pid::started) on a supervisor completes when all of its children have
 //! started. It fails if one of them cannot: the child is not restarted, or has used up the

@@ -4,7 +4,7 @@
 //!
 //! At any log level, the handler of a `tell` or an `ask` runs in the [`tracing`] span that the message was sent
 //! from, as a function call would. Its events carry the id of the request that caused them, and the span stays open
-//! until the handler has returned.
+//! until the handler has returned. A span of a scoped subscriber is not entered on a thread that has another one.
 //!
 //! Spans do not nest without limit, because an actor may send itself messages forever. A message starts afresh if it
 //! is the 17th in a chain of messages under one root span, or if the sender's span is nested 32 deep.
@@ -59,6 +59,7 @@
 //!
 //! [W3C Trace Context]: https://www.w3.org/TR/trace-context/
 
+mod carried_span;
 mod context;
 mod depth;
 #[cfg(feature = "http")]

@@ -3,20 +3,28 @@
 //!
 //! A message stays in a [`WorkQueue`] until a worker is about to handle it, so the exit of a worker loses only the
 //! message that it was handling. A pool is one queue with several workers. Each key of a keyed actor is a queue with
-//! one worker. A [`Manager`] actor creates the workers of any number of queues, and stops them when it is shut down.
+//! one worker. A manager actor creates the workers of any number of queues, and stops them when it is shut down.
 
+mod managed;
 mod manager;
+mod pacer;
 mod queue;
+mod registry;
 mod roster;
 mod slot;
+mod stopping;
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use crate::Exit;
 use crate::bounded::Bound;
+use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, Shutdown};
 
-pub(crate) use manager::Managed;
+pub(crate) use managed::Managed;
 pub(crate) use queue::WorkQueue;
+pub(crate) use registry::{AnyManaged, Managers};
 
 /// The settings of all queues of one manager.
 #[derive(Debug, Clone)]
@@ -25,7 +33,13 @@ pub(crate) struct Settings {
     pub(crate) size: usize,
     pub(crate) lifetime: Lifetime,
     pub(crate) bound: Option<Bound>,
-    pub(crate) shutdown: Shutdown,
+    /// `None` for the default timeout, which applies only while the workers make no progress.
+    pub(crate) shutdown: Option<Shutdown>,
+    pub(crate) start_timeout: Option<Duration>,
+    /// The limit on the workers of all queues together.
+    pub(crate) workers_max: Option<usize>,
+    pub(crate) stops_max: usize,
+    pub(crate) threads: Option<Arc<BlockingThreads>>,
     pub(crate) backoff: Backoff,
     pub(crate) start_attempts: u32,
 }
@@ -41,7 +55,22 @@ pub(crate) enum Lifetime {
 impl Settings {
     pub(crate) fn new(size: usize, lifetime: Lifetime) -> Self {
         let backoff = Backoff::exponential(Duration::from_millis(100), Duration::from_secs(10));
-        Self { size, lifetime, bound: None, shutdown: Shutdown::default(), backoff, start_attempts: 5 }
+        Self {
+            size,
+            lifetime,
+            bound: None,
+            shutdown: None,
+            start_timeout: None,
+            workers_max: None,
+            stops_max: usize::MAX,
+            threads: None,
+            backoff,
+            start_attempts: 5,
+        }
+    }
+
+    fn shutdown_timeout(&self) -> Option<Duration> {
+        self.shutdown.unwrap_or_default().timeout()
     }
 }
 
@@ -49,5 +78,10 @@ impl Settings {
 pub(crate) trait Factory<P>: Send + Sync {
     /// Returns the name of the queue, for errors and logs.
     fn name(&self) -> String;
+    fn key(&self) -> Option<String> {
+        None
+    }
     fn create(&self) -> P;
+    /// Called when a worker that had started has exited without completing `on_stop`.
+    fn exited_uncleanly(&self, _exit: &Exit) {}
 }

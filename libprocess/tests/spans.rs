@@ -58,6 +58,19 @@ async fn handlers_run_in_the_span_of_their_sender() {
     check_handlers(Keyed::builder(MINUTE, |_| Quiet).spawn(&node).get(1)).await;
 }
 
+#[tokio::test]
+async fn span_of_a_scoped_subscriber_can_close_on_the_actor() {
+    let pid = node().await.spawn(Quiet);
+    let (resume, paused) = Promise::<()>::pair();
+    pid.tell_async(async |_, _| paused.await.unwrap());
+    let asked = tracing::subscriber::with_default(tracing_subscriber::registry(), || {
+        info_span!("job").in_scope(|| info_span!("step").in_scope(|| pid.ask(|_, _| ())))
+    });
+    resume.set(());
+    assert_eq!(asked.await, Ok(()));
+    assert_eq!(pid.ask(|_, _| scope()).await, Ok(vec![]));
+}
+
 /// How a loop gets from one step to the next.
 #[derive(Clone, Copy)]
 enum Via {

@@ -1,11 +1,13 @@
 //! The agreement between a caller and an actor on whether a handler runs.
 
-use std::sync::Arc;
+use std::any::Any;
+use std::sync::{Arc, Weak};
 use std::task::Waker;
 use std::time::Duration;
 
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 
+use crate::bounded::{Capacity, Permit};
 use crate::runner::Job;
 use crate::{Clock, Process, Timer};
 
@@ -22,6 +24,25 @@ struct State {
     deadline: Option<(Timer, Clock)>,
     /// Whether the caller has stopped waiting.
     is_closed: bool,
+    /// The message while it is queued, so that a withdrawal frees it.
+    message: Option<Message>,
+    /// The queue to notify of a withdrawal.
+    queue: Option<Weak<dyn Capacity>>,
+}
+
+struct Message {
+    job: Box<dyn Any + Send>,
+    _permit: Option<Permit>,
+}
+
+/// What stands in the mailbox for a message. Dropping it drops the message.
+struct Placeholder(Arc<Ticket>);
+
+impl Drop for Placeholder {
+    fn drop(&mut self) {
+        let message = self.0.0.lock().message.take();
+        drop(message); // Outside the lock, because it runs user code.
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -36,22 +57,47 @@ pub(super) enum Stage {
 }
 
 impl Ticket {
-    /// Wraps a job so that it runs only if it has not been withdrawn.
-    pub(crate) fn guard<P: Process>(self: Arc<Self>, job: Job<P>) -> Job<P> {
+    /// Takes a job, and returns one that runs it unless it has been withdrawn.
+    pub(crate) fn guard<P: Process>(self: Arc<Self>, permit: Option<Permit>, job: Job<P>) -> Job<P> {
+        let placeholder = self.hold(Message { job: Box::new(job), _permit: permit });
         Box::new(move |body| {
-            if self.start(body.cx.identity()) {
+            if let Some(job) =
+                placeholder.0.start(body.cx.identity()).and_then(|job| job.downcast::<Job<P>>().ok())
+            {
                 job(body);
             }
         })
     }
 
-    fn start(&self, actor: usize) -> bool {
+    fn hold(self: Arc<Self>, message: Message) -> Placeholder {
+        let mut state = self.0.lock();
+        state.message = Some(message);
+        if state.stage == Stage::Withdrawn {
+            free_message(state);
+        } else {
+            drop(state);
+        }
+        Placeholder(self)
+    }
+
+    fn start(&self, actor: usize) -> Option<Box<dyn Any + Send>> {
         let mut state = self.0.lock();
         if state.stage != Stage::Queued {
-            return false;
+            return None;
         }
         state.stage = Stage::Started(actor);
-        true
+        let message = state.message.take();
+        drop(state);
+        message.map(|message| message.job)
+    }
+
+    /// Makes a withdrawal notify the queue that has the message.
+    pub(crate) fn set_queue(&self, queue: Weak<dyn Capacity>) {
+        self.0.lock().queue = Some(queue);
+    }
+
+    pub(crate) fn is_withdrawn(&self) -> bool {
+        self.stage() == Stage::Withdrawn
     }
 
     pub(super) fn detach(&self) {
@@ -87,7 +133,7 @@ impl Ticket {
         let mut state = self.0.lock();
         state.is_closed = true;
         let deadline = state.deadline.take();
-        drop(state);
+        free_message(state);
         cancel(deadline);
     }
 
@@ -99,7 +145,7 @@ impl Ticket {
             state.stage = Stage::Withdrawn;
         }
         let caller = state.caller.take();
-        drop(state);
+        free_message(state);
         if let Some(caller) = caller {
             caller.wake();
         }
@@ -114,6 +160,17 @@ impl Ticket {
         drop(previous);
         is_expired
     }
+}
+
+/// Drops a message that has been withdrawn, and with it its place in a bounded mailbox.
+fn free_message(mut state: MutexGuard<'_, State>) {
+    let Some(message) = state.message.take() else { return };
+    let queue = state.queue.take();
+    drop(state);
+    if let Some(queue) = queue.and_then(|queue| queue.upgrade()) {
+        queue.note_withdrawn();
+    }
+    drop(message);
 }
 
 fn cancel(deadline: Option<(Timer, Clock)>) {

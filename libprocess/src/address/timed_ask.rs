@@ -3,7 +3,7 @@
 use std::fmt;
 use std::pin::Pin;
 use std::sync::{Arc, LazyLock};
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -13,7 +13,7 @@ use super::{Sending, Ticket, TimedAskError, TimedAskErrorKind};
 use crate::bounded::{Capacity, Push, Refused, Sink};
 use crate::future::Probe;
 use crate::runner::Job;
-use crate::runtime::Wakeup;
+use crate::runtime::poll_budget;
 use crate::{Clock, FutureError, Process};
 
 /// Measures the timeouts of a child until its supervisor has started, because its node is unknown.
@@ -28,13 +28,16 @@ static SYSTEM_CLOCK: LazyLock<Clock> = LazyLock::new(Clock::system);
 ///
 /// # Cancel safety
 ///
-/// A timeout, or dropping the future, withdraws a message that is still queued. A handler that has started runs to
+/// A timeout, or dropping the future, withdraws a message that is still queued, which frees its closure and its place
+/// in a bounded mailbox. A handler that has started runs to
 /// its end, unless [`TimedAsk::cancel_on_drop`] was called.
 #[must_use = "dropping this future withdraws the message"]
 pub struct TimedAsk<R> {
     /// `None` once the future has completed.
     attempt: Option<Attempt>,
     reply: crate::Future<R>,
+    /// The outcome of a failed ask, while the task yields.
+    error: Option<Box<TimedAskError>>,
     cancels: bool,
 }
 
@@ -75,7 +78,12 @@ impl<R> TimedAsk<R> {
         push: Push,
         reply: crate::Future<R>,
     ) -> Self {
-        Self { attempt: Some(Attempt::begin(mailbox, timeout, ticket, push)), reply, cancels: false }
+        Self {
+            attempt: Some(Attempt::begin(mailbox, timeout, ticket, push)),
+            reply,
+            error: None,
+            cancels: false,
+        }
     }
 
     /// Makes a timeout, or dropping the future, also cancel a handler that has started. An async handler is dropped
@@ -86,14 +94,26 @@ impl<R> TimedAsk<R> {
     }
 
     fn end(&mut self) {
-        if self.attempt.take().is_some() && self.cancels {
+        let Some(attempt) = self.attempt.take() else { return };
+        attempt.ticket.withdraw();
+        if self.cancels {
             self.reply.cancel();
         }
+        // Nobody waits for the reply when the message is dropped, so it does not count as lost.
+        self.reply = crate::Future::from(Err(FutureError::Discarded));
+        drop(attempt);
+    }
+
+    /// Charges the task's budget for an error, so that a loop that retries at once lets other tasks run.
+    fn poll_error(&mut self, cx: &mut Context<'_>) -> Poll<Result<R, TimedAskError>> {
+        ready!(poll_budget(cx));
+        ready!(tokio::task::coop::poll_proceed(cx)).made_progress();
+        self.error.take().map_or(Poll::Pending, |error| Poll::Ready(Err(*error)))
     }
 }
 
 fn pusher<P: Process>(sink: Arc<dyn Sink<P>>, ticket: Arc<Ticket>, job: Job<P>) -> Push {
-    Box::new(move |permit| sink.push_job(permit, Wakeup::Nearby, ticket.guard(job)))
+    Box::new(move |permit| sink.push_ask(permit, ticket, job))
 }
 
 impl Attempt {
@@ -175,7 +195,7 @@ impl<R: Send + 'static> Future for TimedAsk<R> {
     type Output = Result<R, TimedAskError>;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
-        let Self { attempt: Some(attempt), reply, .. } = &mut *self else { return Poll::Pending };
+        let Self { attempt: Some(attempt), reply, .. } = &mut *self else { return self.poll_error(cx) };
         attempt.poll_delivery(cx);
         let outcome = match Pin::new(&mut *reply).poll(cx) {
             Poll::Ready(Ok(value)) => Ok(value),
@@ -189,7 +209,13 @@ impl<R: Send + 'static> Future for TimedAsk<R> {
         };
         let outcome = outcome.map_err(|kind| attempt.error(kind));
         self.end();
-        Poll::Ready(outcome)
+        match outcome {
+            Ok(value) => Poll::Ready(Ok(value)),
+            Err(error) => {
+                self.error = Some(Box::new(error));
+                self.poll_error(cx)
+            }
+        }
     }
 }
 

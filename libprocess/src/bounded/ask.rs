@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
-use super::{Capacity, Permit};
+use super::{Capacity, Permit, Push};
 use crate::FutureError;
 
 type Sending = Pin<Box<dyn Future<Output = Result<(), FutureError>> + Send>>;
@@ -20,11 +20,13 @@ type Sending = Pin<Box<dyn Future<Output = Result<(), FutureError>> + Send>>;
 ///
 /// If it is dropped while waiting for capacity, nothing is sent. Afterward the handler runs anyway, unless
 /// [`Ask::cancel_on_drop`] was called.
-#[must_use = "nothing is sent until the future is polled"]
+#[must_use = "the message may not be sent until the future is polled"]
 pub struct Ask<R> {
     /// The mutex only makes the type `Sync`, and is never locked.
     sending: Option<parking_lot::Mutex<Sending>>,
     reply: crate::Future<R>,
+    /// Explains an abandoned reply, if the actor is started on demand.
+    mailbox: Option<Arc<dyn Capacity>>,
     cancels: bool,
 }
 
@@ -42,7 +44,24 @@ impl<R> Ask<R> {
         let sending: Sending = Box::pin(async move {
             mailbox.deliver(Box::new(push)).await.map_err(|refused| mailbox.ask_error(refused))
         });
-        Self { sending: Some(sending.into()), reply, cancels: false }
+        Self { sending: Some(sending.into()), reply, mailbox: None, cancels: false }
+    }
+
+    /// Like [`Ask::new`], but queues the message at once if there is space.
+    pub(super) fn begin(mailbox: Arc<dyn Capacity>, reply: crate::Future<R>, push: Push) -> Self
+    where
+        R: Send + 'static,
+    {
+        let mut ask = match mailbox.deliver_now(push) {
+            // A refusal drops the message, which abandons the reply.
+            Ok(_) => {
+                mailbox.record_ask(&|| reply.probe());
+                Self { sending: None, reply, mailbox: None, cancels: false }
+            }
+            Err(push) => Self::new(Arc::clone(&mailbox), reply, push),
+        };
+        ask.mailbox = Some(mailbox);
+        ask
     }
 
     /// Makes dropping the future cancel the handler, like [`Future::cancel_on_drop`](crate::Future::cancel_on_drop).
@@ -61,7 +80,13 @@ impl<R> Future for Ask<R> {
             self.sending = None;
             sent?;
         }
-        Pin::new(&mut self.reply).poll(cx)
+        let outcome = ready!(Pin::new(&mut self.reply).poll(cx));
+        let mailbox = self.mailbox.take();
+        Poll::Ready(outcome.map_err(|error| {
+            let start_failure =
+                mailbox.filter(|_| error == FutureError::Abandoned).and_then(|it| it.start_failure());
+            start_failure.map_or(error, FutureError::Failed)
+        }))
     }
 }
 

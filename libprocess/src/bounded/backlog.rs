@@ -1,9 +1,11 @@
 //! A queue of messages outside any actor's mailbox.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use super::{Bound, Permit, Policy};
 use crate::Node;
+use crate::address::Ticket;
 use crate::node::InFlight;
 use crate::runner::Job;
 
@@ -11,9 +13,15 @@ use crate::runner::Job;
 pub(crate) struct Entry<P> {
     pub(crate) job: Job<P>,
     pub(crate) permit: Option<Permit>,
+    /// Present if the caller can withdraw the message.
+    pub(crate) ticket: Option<Arc<Ticket>>,
 }
 
 impl<P> Entry<P> {
+    pub(crate) fn is_withdrawn(&self) -> bool {
+        self.ticket.as_deref().is_some_and(Ticket::is_withdrawn)
+    }
+
     /// Returns the job to run. A running message no longer counts as queued.
     pub(crate) fn start(self) -> Job<P> {
         drop(self.permit);
@@ -27,6 +35,8 @@ pub(crate) struct Backlog<P> {
     /// The length at which a new message evicts the oldest, if that is the policy.
     evicts_at: Option<usize>,
     in_flight: Option<InFlight>,
+    /// At least the number of entries that have been withdrawn.
+    withdrawn: usize,
 }
 
 /// Messages that were removed unhandled. A graceful shutdown waits until this value is dropped.
@@ -38,7 +48,12 @@ pub(crate) struct Lost<P> {
 impl<P> Backlog<P> {
     pub(crate) fn new(bound: Option<Bound>) -> Self {
         let evicting = bound.filter(|bound| bound.policy == Policy::DropOldest);
-        Self { entries: VecDeque::new(), evicts_at: evicting.map(|bound| bound.waiting_max), in_flight: None }
+        Self {
+            entries: VecDeque::new(),
+            evicts_at: evicting.map(|bound| bound.waiting_max),
+            in_flight: None,
+            withdrawn: 0,
+        }
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -51,9 +66,18 @@ impl<P> Backlog<P> {
 
     /// Appends a message, and returns the one that it evicts.
     pub(crate) fn push(&mut self, entry: Entry<P>) -> Option<Entry<P>> {
-        let evicted = if self.evicts_at == Some(self.len()) { self.entries.pop_front() } else { None };
+        let evicted = if self.evicts_at.is_some_and(|limit| self.len() >= limit) {
+            self.entries.pop_front()
+        } else {
+            None
+        };
         self.entries.push_back(entry);
         evicted
+    }
+
+    /// Appends a message of the library itself, which evicts none.
+    pub(crate) fn push_unbounded(&mut self, entry: Entry<P>) {
+        self.entries.push_back(entry);
     }
 
     /// Makes a graceful shutdown of `node` wait for the queued messages.
@@ -69,6 +93,25 @@ impl<P> Backlog<P> {
             self.in_flight = None;
         }
         entry
+    }
+
+    /// Records a withdrawal, and returns the entries that it removes: the withdrawn ones at the front, and all of them
+    /// once they may be half of the queue.
+    pub(crate) fn note_withdrawn(&mut self) -> VecDeque<Entry<P>> {
+        let mut removed: VecDeque<_> =
+            std::iter::from_fn(|| self.entries.pop_front_if(|it| it.is_withdrawn())).collect();
+        self.withdrawn = (self.withdrawn + 1).saturating_sub(removed.len());
+        if 2 * self.withdrawn >= self.len() {
+            self.withdrawn = 0;
+            for entry in std::mem::take(&mut self.entries) {
+                let list = if entry.is_withdrawn() { &mut removed } else { &mut self.entries };
+                list.push_back(entry);
+            }
+        }
+        if self.is_empty() {
+            self.in_flight = None;
+        }
+        removed
     }
 
     /// Removes all messages.

@@ -5,17 +5,31 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use super::{Ask, MailboxFull, Permit, Permits, Refused};
+use crate::address::Ticket;
 use crate::future::Probe;
 use crate::mailbox::Cell;
 use crate::pid::{AnyProcess, Shared, tell};
 use crate::runner::{Body, Job};
 use crate::runtime::{Wakeup, poll_budget};
-use crate::{AsyncHandler, Context, Failure, FutureError, Node, Process, Promise};
+use crate::{AsyncHandler, Context, DeadLetterReason, Failure, FutureError, Node, Process, Promise, Upid};
 
 /// The part of a mailbox's interface that does not depend on the actor's type.
 pub(crate) trait Capacity: Send + Sync {
     /// Returns the name of the actor, for errors.
     fn name(&self) -> String;
+    /// Returns the key of a keyed actor, as `Debug` prints it.
+    fn key(&self) -> Option<String> {
+        None
+    }
+    /// Returns the number of messages that wait outside any actor's mailbox.
+    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only an HTTP endpoint uses it.
+    fn backlog(&self) -> usize {
+        0
+    }
+    /// Records that the code on this thread is going to wait for a supervised actor.
+    fn note_awaited(&self) {}
+    /// Records that the caller has withdrawn a queued ask.
+    fn note_withdrawn(&self) {}
     /// Returns `true` if the mailbox will never accept a message again.
     fn is_closed(&self) -> bool;
     /// Returns the semaphore from which each message needs a permit, if there is one.
@@ -57,12 +71,33 @@ impl Consumers {
 pub(crate) trait Sink<P>: Capacity {
     /// Queues a job, which holds its permit until it starts. Returns `false` if the job was dropped.
     fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool;
+
+    /// Queues an ask that its caller can withdraw.
+    fn push_ask(&self, permit: Option<Permit>, ticket: Arc<Ticket>, job: Job<P>) -> bool
+    where
+        P: Process,
+    {
+        self.push_job(None, Wakeup::Nearby, ticket.guard(permit, job))
+    }
 }
 
 impl dyn Capacity {
     /// Reserves space for one message without waiting.
     pub(crate) fn try_reserve(&self) -> Result<Option<Permit>, Refused<()>> {
         self.permits().map(|permits| permits.take().ok_or_else(|| self.refusal())).transpose()
+    }
+
+    /// Like `try_reserve`, for a message that becomes a dead letter if there is no space.
+    pub(crate) fn reserve_for_tell(&self) -> Option<Option<Permit>> {
+        let reason = match self.try_reserve() {
+            Ok(permit) => return Some(permit),
+            Err(Refused::Full(())) => DeadLetterReason::MailboxFull,
+            Err(Refused::Ended) => DeadLetterReason::Terminated,
+        };
+        let (node, name) = (self.node()?, self.name());
+        let to = name.parse().unwrap_or_else(|_| Upid::new(&name, node.address()));
+        node.keyed_dead_letter(&to, self.key().as_deref(), reason);
+        None
     }
 
     /// Reserves space for one message, waiting if that is the mailbox's policy.
@@ -127,6 +162,23 @@ impl<P: Process> dyn Sink<P> {
             let permit = <dyn Capacity>::reserve(&*self).await?;
             if self.push_job(permit, Wakeup::Pool, job) { Ok(()) } else { Err(Refused::Ended) }
         })
+    }
+
+    pub(crate) fn tell(&self, job: Job<P>) -> bool {
+        <dyn Capacity>::reserve_for_tell(self).is_some_and(|permit| self.push_job(permit, Wakeup::Pool, job))
+    }
+
+    /// Like [`Sink::ask_with`], but queues the job at once if there is space.
+    pub(crate) fn ask_now<R: Send + 'static>(
+        self: Arc<Self>,
+        reply: crate::Future<R>,
+        job: Job<P>,
+    ) -> Ask<R> {
+        Ask::begin(Arc::clone(&self) as _, reply, self.pusher(job))
+    }
+
+    fn pusher(self: Arc<Self>, job: Job<P>) -> Push {
+        Box::new(move |permit| self.push_job(permit, Wakeup::Nearby, job))
     }
 
     pub(crate) fn ask<R: Send + 'static>(

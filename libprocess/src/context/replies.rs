@@ -12,7 +12,7 @@ impl<P: Process> Context<P> {
         if !future.is_pending() || !reply.is_wanted() {
             return reply.associate(future);
         }
-        let in_flight = self.node().in_flight();
+        let in_flight = (!P::REPLIES_WHEN_STOPPING).then(|| self.node().reply_in_flight());
         let pending = Arc::clone(self.extra().pending_replies.get_or_insert_default());
         reply.follow(&future);
         future.on_any(move |outcome| {

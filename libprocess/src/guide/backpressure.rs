@@ -34,7 +34,7 @@
 //!
 //! # Delivery and dead letters
 //!
-//! `tell` does not report failure. [`try_tell`](crate::Pid::try_tell) reports an actor that has terminated, and
+//! A queued message is lost if its actor terminates first, so
 //! only the reply to an ask proves that a message was handled. Dropped messages are
 //! [dead letters](crate::DeadLetter), which the node counts in a metric and passes to a
 //! [hook](crate::NodeBuilder::on_dead_letter).

@@ -4,7 +4,8 @@
 //!
 //! For one actor per user, device or session, use [`Keyed`](crate::keyed). It starts the actor of a key with its first
 //! message, and stops it when it is idle. Messages that arrive while it stops go to its successor, in order, after
-//! [`on_stop`](crate::Process::on_stop) has finished. `examples/actors/chat` is a complete service.
+//! [`on_stop`](crate::Process::on_stop) has finished. [The next chapter](super::keyed_state) adds a store, and
+//! `examples/actors/chat` is a complete service.
 //!
 //! ```
 //! # use std::time::Duration;
@@ -17,17 +18,17 @@
 //! # libprocess::run(async {
 //! # let node = Node::builder().start().await?;
 //! let visits = Keyed::builder(Duration::from_secs(600), |_page: &String| Visits(0)).spawn(&node);
-//! visits.get("/about".to_owned()).send(|visits, _cx| visits.0 += 1).await?;
+//! visits.get("/about".to_owned()).tell(|visits, _cx| visits.0 += 1);
 //! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
 //! ```
 //!
 //! # Pools
 //!
 //! A [`Pool`](crate::pool) spreads messages over interchangeable workers, such as database connections. They share one
-//! queue, so no message waits behind a slow worker while another is idle.
+//! queue, so no message waits behind a slow worker while another is idle. If their handlers block, mark the pool as
+//! [`blocking`](crate::pool::PoolBuilder::blocking), so that they do not delay other actors.
 //!
 //! ```
-//! # use std::time::Duration;
 //! use libprocess::pool::Pool;
 //! use libprocess::prelude::*;
 //!
@@ -37,7 +38,7 @@
 //! # libprocess::run(async {
 //! # let node = Node::builder().start().await?;
 //! let database = Pool::builder(8, || Connection).spawn(&node);
-//! let rows = database.ask_async_timeout(Duration::from_secs(30), async |_connection, _cx| 3).await?;
+//! let rows = database.ask_async(async |_connection, _cx| 3).await?;
 //! # assert_eq!(rows, 3);
 //! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
 //! ```

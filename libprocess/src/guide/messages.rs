@@ -17,16 +17,18 @@
 //! # });
 //! ```
 //!
-//! # One interface for all handles
+//! # Four ways to send
 //!
-//! The [`Address`](crate::Address) trait, which is in the [prelude](crate::prelude), sends through a `Pid`, a bounded
-//! mailbox, a supervised child, a group, a pool or a keyed actor. Take an `impl Address<P>` to accept any of them.
+//! A `Pid`, a bounded mailbox, a supervised child, a group, a pool and a keyed actor all take the same verbs. They come
+//! from the [`Address`](crate::Address) trait, which is in the [prelude](crate::prelude). Take an `impl Address<P>` to
+//! accept any of these handles.
 //!
 //! | To | Synchronous handler | Async handler |
 //! |---|---|---|
-//! | send without waiting | [`try_tell`](crate::Address::try_tell) | |
-//! | send, waiting for capacity | [`send`](crate::Address::send) | [`send_async`](crate::Address::send_async) |
-//! | get a reply | [`ask_timeout`](crate::Address::ask_timeout) | [`ask_async_timeout`](crate::Address::ask_async_timeout) |
+//! | send without waiting | [`tell`](crate::Address::tell) | [`tell_async`](crate::Address::tell_async) |
+//! | send, waiting for room in a [bounded mailbox](super::backpressure) | [`send`](crate::Address::send) | [`send_async`](crate::Address::send_async) |
+//! | get a reply | [`ask`](crate::Address::ask) | [`ask_async`](crate::Address::ask_async) |
+//! | get a reply within a time limit | [`ask_timeout`](crate::Address::ask_timeout) | [`ask_async_timeout`](crate::Address::ask_async_timeout) |
 //!
 //! # Async handlers
 //!
@@ -83,20 +85,20 @@
 //! A plain `ask` waits for as long as the actor takes. [`ask_timeout`](crate::Address::ask_timeout) and its
 //! [async](crate::Address::ask_async_timeout) and [deferred](crate::Address::ask_future_timeout) forms cannot hang. Their
 //! [error](crate::TimedAskError) says whether the handler may have run. If it has not, it never will, and a retry is safe.
+//! [`Node::retry`](crate::Node::retry) repeats only such asks, with a backoff.
 //!
 //! ```
 //! # use std::time::Duration;
 //! # use libprocess::prelude::*;
+//! # use libprocess::supervision::Backoff;
 //! # struct Account { cents: u64 }
 //! # impl Process for Account {}
 //! # libprocess::run(async {
-//! # let account = Node::builder().start().await.unwrap().spawn(Account { cents: 0 });
-//! let deposited = loop {
-//!     match account.ask_timeout(Duration::from_secs(5), |account, _cx| account.cents += 500).await {
-//!         Err(error) if !error.handler_may_have_run() && account.is_alive() => continue,
-//!         outcome => break outcome,
-//!     }
-//! };
+//! # let node = Node::builder().start().await.unwrap();
+//! # let account = node.spawn(Account { cents: 0 });
+//! let backoff = Backoff::exponential(Duration::from_millis(10), Duration::from_secs(1));
+//! let deposit = || account.ask_timeout(Duration::from_secs(5), |account, _cx| account.cents += 500);
+//! let deposited = node.retry(5, &backoff, deposit).await;
 //! # deposited.unwrap();
 //! # }).unwrap();
 //! ```

@@ -50,3 +50,14 @@
 //! for a worker (`waited_secs`). Both times are sampled every 10 ms. A total of one second is accurate to
 //! about a tenth of a second and a total of one minute to about a second; a single short run or wait usually
 //! counts as zero.
+//!
+//! For a [keyed actor](crate::keyed) it also reports the `key`, which appears in its logs and
+//! [dead letters](crate::DeadLetter::key) too. `backlog` counts the messages that wait for a key or a pool. The totals are
+//! metrics:
+//!
+//! | Metric | Counts |
+//! |---|---|
+//! | `libprocess/keyed/active`, `libprocess/pools/workers` | actors that are starting, running or stopping |
+//! | `libprocess/keyed/queued`, `libprocess/pools/queued` | messages that wait for them |
+//! | `libprocess/keyed/evictions` | actors that were stopped to make room |
+//! | `libprocess/keyed/unclean_exits` | actors that exited without completing `on_stop` |

@@ -1,4 +1,4 @@
-//! Tests with tokio's paused time, a virtual clock or a simulation.
+//! Tests with tokio's paused time or a virtual clock.
 //!
 //! # Testing with tokio's paused time
 //!
@@ -67,5 +67,4 @@
 //! # }
 //! ```
 //!
-//! The `libprocess-test` crate adds deterministic simulation: many nodes, network faults, crashes and loss of
-//! unsynced disk writes, all reproducible from one seed.
+//! To test many nodes, faults and orders of events, use a [simulation](super::simulation).

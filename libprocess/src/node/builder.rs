@@ -135,6 +135,9 @@ impl NodeBuilder {
 
     /// Keeps all actors of the node off tokio's threads, even those whose type
     /// [opts in](crate::Process::RUN_ON_CALLER_THREAD).
+    ///
+    /// tokio's cooperative budget then does not apply. An async handler can wait for a tokio channel with another
+    /// executor's `block_on`, and does not yield while tokio's channels and sockets are always ready.
     pub fn dedicated_workers(mut self) -> Self {
         self.caller_thread = CallerThread::Never;
         self
@@ -248,6 +251,7 @@ impl NodeBuilder {
             groups: Groups::default(),
             dead_letters,
             drain: Default::default(),
+            managers: Default::default(),
             asks: self.asks_timeout.map(Asks::new),
             numbers: AtomicU64::new(0),
             abandoned: AtomicBool::new(false),

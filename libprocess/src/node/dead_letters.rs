@@ -25,6 +25,14 @@ pub struct DeadLetter<'a> {
     pub name: Option<&'a str>,
     /// Why the message was dropped.
     pub reason: DeadLetterReason,
+    key: Option<&'a str>,
+}
+
+impl<'a> DeadLetter<'a> {
+    /// Returns the key of a [keyed](crate::keyed) recipient, as `Debug` prints it.
+    pub fn key(&self) -> Option<&'a str> {
+        self.key
+    }
 }
 
 /// The cause of a [`DeadLetter`].
@@ -78,6 +86,17 @@ impl Node {
     /// Reports a dead letter. `wire` is the sender and name of a wire message.
     #[cold]
     pub(crate) fn dead_letter(&self, to: &Upid, wire: Option<(&Upid, &str)>, reason: DeadLetterReason) {
+        let (from, name) = wire.unzip();
+        self.report_dead_letter(DeadLetter { to, from, name, reason, key: None });
+    }
+
+    /// Reports a closure that was dropped.
+    #[cold]
+    pub(crate) fn keyed_dead_letter(&self, to: &Upid, key: Option<&str>, reason: DeadLetterReason) {
+        self.report_dead_letter(DeadLetter { to, from: None, name: None, reason, key });
+    }
+
+    fn report_dead_letter(&self, letter: DeadLetter<'_>) {
         thread_local! {
             static IN_HOOK: Cell<bool> = const { Cell::new(false) };
         }
@@ -89,8 +108,7 @@ impl Node {
         if IN_HOOK.replace(true) {
             return;
         }
-        let (from, name) = wire.unzip();
-        let called = panic::catch(|| hook(DeadLetter { to, from, name, reason }));
+        let called = panic::catch(|| hook(letter));
         IN_HOOK.set(false);
         if let Err(panic) = called {
             error!(panic = panic.text(), "dead letter hook panicked");
@@ -101,6 +119,6 @@ impl Node {
 impl Shared {
     #[cold]
     pub(crate) fn dead_letter(&self, reason: DeadLetterReason) {
-        self.node.dead_letter(self.upid(), None, reason);
+        self.node.keyed_dead_letter(self.upid(), self.key().as_deref(), reason);
     }
 }

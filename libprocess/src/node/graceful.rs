@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use libprocess_stout::Time;
 use tokio::sync::watch;
 use tracing::warn;
 
@@ -22,6 +23,8 @@ const STUCK_AFTER: Duration = Duration::from_secs(1);
 pub(super) struct Drain {
     /// Holds `true` once the node is draining. Each [`InFlight`] holds a receiver.
     draining: watch::Sender<bool>,
+    /// The same for deferred replies. Its value has no meaning.
+    replies: watch::Sender<bool>,
     /// Whether a reply, a kept message or the stop of an actor has been abandoned since then.
     has_abandoned_work: AtomicBool,
 }
@@ -34,7 +37,7 @@ impl Node {
     /// the node's clock first, or if work was abandoned:
     ///
     /// * An actor stopped without sending a reply that a caller was waiting for.
-    /// * A child exceeded its shutdown timeout.
+    /// * A child exceeded its shutdown timeout, or an actor's `on_stop` failed.
     /// * A [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed) or
     ///   [pool](crate::pool) lost a message.
     ///
@@ -42,13 +45,18 @@ impl Node {
     ///
     /// 1. New HTTP requests and remote asks are rejected. For at most half of the timeout, all actors keep
     ///    running and supervisors keep restarting them, so that queued messages, asks and HTTP requests can complete.
-    /// 2. All actors without a supervisor are [asked to shut down](crate::Pid::shutdown) concurrently. Each
+    /// 2. [Keyed actors](crate::keyed) without a supervisor stop, so that they can save their state to other actors.
+    ///    After them, or when a quarter of the timeout is left, all other actors without a supervisor are
+    ///    [asked to shut down](crate::Pid::shutdown) concurrently. Each
     ///    handles its remaining messages and runs [`Process::shutdown`](crate::Process::shutdown) and
     ///    [`Process::on_stop`](crate::Process::on_stop). Actors that must stop in order need a common supervisor.
     ///    A supervisor applies its children's own shutdown timeouts, and does not restart a child that is in a backoff.
     /// 3. Responses that are still being sent get the rest of the timeout.
     /// 4. [`Node::shutdown`] terminates the actors that remain. A handler that blocks cannot be interrupted, and
     ///    is left behind after another second.
+    ///
+    /// If step 1 ends with an idle node that still owes deferred replies, the timeout is extended by the time that it was
+    /// idle, because a stop hook may be what answers them. See [`Process::REPLIES_WHEN_STOPPING`](crate::Process::REPLIES_WHEN_STOPPING).
     ///
     /// An actor must pass this future to [`Node::run`] instead of awaiting it, or it would wait for itself.
     ///
@@ -58,12 +66,17 @@ impl Node {
     pub fn shutdown_gracefully(&self, timeout: Duration) -> impl Future<Output = bool> + Send + use<> {
         let node = self.clone();
         let shutdown: Pin<Box<dyn Future<Output = bool> + Send>> = Box::pin(async move {
+            let began = node.now();
+            let mut idle_since = None;
+            node.clock().timeout(timeout / 2, node.drain(&mut idle_since)).await;
+            let left = timeout.saturating_sub(idle_since.unwrap_or_else(|| node.now()) - began);
             let stopping = async {
-                node.clock().timeout(timeout / 2, node.drain()).await;
+                node.clock().timeout(left.saturating_sub(timeout / 4), node.managers().stop_keyed()).await;
                 node.stop_actors().await;
+                node.inner.drain.replies.closed().await;
                 node.inner.drain.draining.closed().await;
             };
-            let stopped = node.clock().timeout(timeout, stopping).await.is_some();
+            let stopped = node.clock().timeout(left, stopping).await.is_some();
             if !stopped {
                 warn!(?timeout, "graceful shutdown timed out; terminating the remaining processes");
             }
@@ -81,9 +94,23 @@ impl Node {
         shutdown
     }
 
-    async fn drain(&self) {
-        let draining = &self.inner.drain.draining;
+    /// `idle_since` is set while only deferred replies are outstanding.
+    async fn drain(&self, idle_since: &mut Option<Time>) {
+        let Drain { draining, replies, .. } = &self.inner.drain;
         draining.send_replace(true);
+        for _ in 0..DRAIN_PASSES_MAX {
+            self.drain_mailboxes().await;
+            if replies.is_closed() {
+                return;
+            }
+            *idle_since = Some(self.now());
+            replies.closed().await;
+            *idle_since = None;
+        }
+    }
+
+    async fn drain_mailboxes(&self) {
+        let draining = &self.inner.drain.draining;
         let mut expected = None;
         for _ in 0..DRAIN_PASSES_MAX {
             draining.closed().await;
@@ -134,6 +161,11 @@ impl Node {
     /// Returns a guard for which a graceful shutdown waits before it stops any actor.
     pub(crate) fn in_flight(&self) -> InFlight {
         InFlight(self.inner.drain.draining.subscribe())
+    }
+
+    /// Like [`Node::in_flight`], for a deferred reply.
+    pub(crate) fn reply_in_flight(&self) -> InFlight {
+        InFlight(self.inner.drain.replies.subscribe())
     }
 
     /// Runs a shutdown hook. A reply that it abandons, or that it asks a stopped actor for, counts as lost.

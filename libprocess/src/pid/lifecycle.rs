@@ -10,8 +10,10 @@ pub(crate) enum Stage {
     /// In `on_start`.
     Starting,
     Running,
-    /// In or after `on_stop`.
+    /// In `on_stop`, or after it has failed or was canceled.
     Stopping,
+    /// `on_stop` has succeeded.
+    Stopped,
 }
 
 /// Only the holder of the turn writes these fields.
@@ -24,6 +26,8 @@ pub(crate) struct Lifecycle {
     interrupted: AtomicBool,
     /// Whether the current async handler has an entry in the wait-for graph.
     awaits_asks: AtomicBool,
+    /// Whether the actor runs on threads for blocking actors. This is set before its first turn.
+    blocks: AtomicBool,
 }
 
 impl Lifecycle {
@@ -34,13 +38,15 @@ impl Lifecycle {
             ending: AtomicBool::new(false),
             interrupted: AtomicBool::new(true),
             awaits_asks: AtomicBool::new(false),
+            blocks: AtomicBool::new(false),
         }
     }
 
     #[inline]
     pub(crate) fn stage(&self) -> Stage {
-        use Stage::{Initializing, New, Running, Starting, Stopping};
-        [New, Initializing, Starting, Running, Stopping][usize::from(self.stage.load(Ordering::Acquire))]
+        use Stage::{Initializing, New, Running, Starting, Stopped, Stopping};
+        [New, Initializing, Starting, Running, Stopping, Stopped]
+            [usize::from(self.stage.load(Ordering::Acquire))]
     }
 
     #[inline]
@@ -76,6 +82,15 @@ impl Lifecycle {
 
     pub(crate) fn set_awaits_asks(&self, awaits: bool) {
         self.awaits_asks.store(awaits, Ordering::Relaxed);
+    }
+
+    #[inline]
+    pub(crate) fn blocks(&self) -> bool {
+        self.blocks.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn set_blocks(&self) {
+        self.blocks.store(true, Ordering::Relaxed);
     }
 
     #[inline]

@@ -7,7 +7,6 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering, fence};
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
 
 use bytes::Bytes;
 use once_cell::race::OnceBox;
@@ -296,7 +295,7 @@ impl Shared {
             error!(pid = %self.upid(), panic = panic.text(), "an HTTP handler panicked in its destructor");
         }
         if let Some(transitions) = self.transitions() {
-            transitions.note_exit();
+            transitions.note_exit(self);
         }
         self.node.runtime().each(linkers, |_, linker| linker.exited(self.upid().clone()));
         call_hooks(hooks, &exit);
@@ -329,25 +328,9 @@ impl Shared {
         self.extra().transitions.get_or_init(Box::default)
     }
 
-    /// Starts the shutdown timeout of a supervised actor.
-    pub(crate) fn note_stopping(&self) {
-        if let Some(transitions) = self.transitions() {
-            transitions.note_stopping();
-        }
-    }
-
     #[inline]
     pub(crate) fn set_initialized(&self) {
         self.initialized.store(true, Ordering::Release);
-    }
-}
-
-/// Puts an actor that has not run yet under supervision.
-pub(crate) fn supervise(actor: &Arc<dyn AnyProcess>, shutdown_timeout: Option<Duration>) {
-    actor.shared().set_managed();
-    let transitions = actor.shared().track_transitions();
-    if let Some(timeout) = shutdown_timeout {
-        transitions.limit_stop(Arc::downgrade(actor), timeout);
     }
 }
 
@@ -386,9 +369,10 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
     fn shutdown(&self) {
         super::notify(self, |body: &mut Body<P>| {
             let node = body.cx.node().clone();
+            body.cx.shared().note_stopping();
             node.run_stop_hook(|| body.process.shutdown(&mut body.cx));
         });
-        self.note_stopping();
+        self.note_draining();
     }
 
     fn drained(&self) -> Future<()> {

@@ -1,18 +1,96 @@
 //! The start and stop of an actor that a supervisor watches.
 
-use std::sync::Weak;
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
 use tracing::warn;
 
-use super::AnyProcess;
+use super::lineage::Lineage;
+use super::stop_limit::StopLimit;
+use super::{AnyProcess, Shared, StopProgress};
+use crate::bounded::Capacity;
+use crate::runtime::BlockingThreads;
 use crate::sync::waiters::Waiters;
 use crate::{Failure, Future, FutureError, Promise, Timer};
 
-/// Reports the progress of an actor's start, and enforces its shutdown timeout.
+/// How long a start may take before it is logged.
+const SLOW_START: Duration = Duration::from_secs(10);
+
+/// Reports the progress of an actor's start, and enforces its timeouts.
 #[derive(Default)]
-pub(crate) struct Transitions(Mutex<State>);
+pub(crate) struct Transitions {
+    state: Mutex<State>,
+    supervised: OnceLock<Supervised>,
+}
+
+/// How a supervisor, a pool or a keyed actor runs one actor.
+#[derive(Default)]
+pub(crate) struct Supervision {
+    pub(crate) supervisor: Option<Arc<Lineage>>,
+    pub(crate) start_timeout: Option<Duration>,
+    pub(crate) shutdown_timeout: Option<Duration>,
+    pub(crate) stop_progress: Option<Arc<StopProgress>>,
+    /// The queue from which it takes its messages.
+    pub(crate) queue: Option<Weak<dyn Capacity>>,
+    pub(crate) threads: Option<Arc<BlockingThreads>>,
+}
+
+struct Supervised {
+    settings: Supervision,
+    actor: Weak<dyn AnyProcess>,
+    lineage: Arc<Lineage>,
+    stop_limit: Option<Arc<StopLimit>>,
+}
+
+/// Puts an actor that has not run yet under supervision.
+pub(crate) fn supervise(actor: &Arc<dyn AnyProcess>, settings: Supervision) {
+    actor.shared().set_managed();
+    if settings.threads.is_some() && !actor.shared().node.runtime().is_own() {
+        actor.shared().lifecycle.set_blocks();
+    }
+    let lineage = Arc::new(Lineage { identity: actor.identity(), supervisor: settings.supervisor.clone() });
+    let limit = |timeout| StopLimit::new(Arc::downgrade(actor), timeout, settings.stop_progress.clone());
+    let stop_limit = settings.shutdown_timeout.map(limit);
+    let supervised = Supervised { settings, actor: Arc::downgrade(actor), lineage, stop_limit };
+    actor.shared().track_transitions().supervised.get_or_init(|| supervised);
+}
+
+impl Shared {
+    fn supervised(&self) -> Option<&Supervised> {
+        self.transitions()?.supervised.get()
+    }
+
+    /// Returns the queue of a keyed actor or of a pool's worker.
+    pub(crate) fn queue(&self) -> Option<Arc<dyn Capacity>> {
+        self.supervised()?.settings.queue.as_ref()?.upgrade()
+    }
+
+    /// Returns the key of a keyed actor, as `Debug` prints it.
+    pub(crate) fn key(&self) -> Option<String> {
+        self.queue()?.key()
+    }
+
+    /// Returns the threads of a blocking actor, unless this is one of them.
+    #[cold]
+    pub(crate) fn other_threads(&self) -> Option<Arc<BlockingThreads>> {
+        self.supervised().filter(|_| !BlockingThreads::is_current())?.settings.threads.clone()
+    }
+
+    /// Starts the shutdown timeout of a supervised actor.
+    pub(crate) fn note_stopping(&self) {
+        if let Some(transitions) = self.transitions() {
+            transitions.note_stopping();
+        }
+    }
+
+    /// Records that a supervised actor stops after its queued messages, however long they take together.
+    pub(crate) fn note_draining(&self) {
+        if let Some(limit) = self.supervised().and_then(|supervised| supervised.stop_limit.as_ref()) {
+            limit.begin_drain();
+        }
+    }
+}
 
 #[derive(Default)]
 struct State {
@@ -22,7 +100,11 @@ struct State {
     /// Completed by leaving [`Start::Running`].
     on_wait: Option<Promise<()>>,
     on_finish: Waiters<Promise<()>>,
-    stop: Stop,
+    /// The timers of a start that waits.
+    start_timers: Vec<Timer>,
+    has_start_timed_out: bool,
+    /// Whether the supervisor has stopped the actor in order to start it again.
+    is_restarting: bool,
 }
 
 #[derive(Default)]
@@ -35,27 +117,19 @@ enum Start {
     Finished(Result<(), FutureError>),
 }
 
-#[derive(Default)]
-enum Stop {
-    #[default]
-    Unlimited,
-    Limited {
-        timeout: Duration,
-        actor: Weak<dyn AnyProcess>,
-    },
-    Begun(Timer),
-}
-
 impl Transitions {
     /// Makes the start last until [`Transitions::finish_start`] is called.
     pub(crate) fn extend_start(&self) {
-        self.0.lock().is_extended = true;
+        self.state.lock().is_extended = true;
     }
 
     /// Records that the start waits for something asynchronous.
     pub(crate) fn note_waiting(&self) {
-        let mut state = self.0.lock();
+        let mut state = self.state.lock();
         if !state.is_extended {
+            if let (Start::Running, Some(supervised)) = (&state.start, self.supervised.get()) {
+                state.start_timers = supervised.watch_start();
+            }
             let waiter = state.enter_waiting();
             drop(state);
             complete(waiter);
@@ -64,7 +138,7 @@ impl Transitions {
 
     /// Records that `on_start` has succeeded.
     pub(crate) fn note_running(&self) {
-        let mut state = self.0.lock();
+        let mut state = self.state.lock();
         if state.is_extended {
             let waiter = state.enter_waiting();
             drop(state);
@@ -81,30 +155,31 @@ impl Transitions {
     }
 
     /// Records that the actor has exited.
-    pub(super) fn note_exit(&self) {
-        let stop = std::mem::take(&mut self.0.lock().stop);
-        if let Stop::Begun(deadline) = stop {
-            deadline.cancel();
+    pub(super) fn note_exit(&self, actor: &Shared) {
+        if let Some(limit) = self.stop_limit() {
+            limit.note_exit(actor);
         }
         self.finish(&Err(FutureError::Abandoned));
     }
 
     fn finish(&self, outcome: &Result<(), FutureError>) {
-        let mut state = self.0.lock();
+        let mut state = self.state.lock();
         if matches!(state.start, Start::Finished(_)) {
             return;
         }
         state.start = Start::Finished(outcome.clone());
         let on_wait = state.on_wait.take();
         let on_finish = state.on_finish.take_all();
+        let timers = std::mem::take(&mut state.start_timers);
         drop(state);
+        timers.iter().for_each(|timer| _ = timer.cancel());
         on_finish.for_each(|waiter| waiter.complete(outcome.clone()));
         complete(on_wait);
     }
 
     /// Returns a future that completes when the start has finished or has to wait. It has one consumer.
     pub(crate) fn start_finished_or_waiting(&self) -> Future<()> {
-        let mut state = self.0.lock();
+        let mut state = self.state.lock();
         if !matches!(state.start, Start::Running) {
             return Future::ready(());
         }
@@ -115,7 +190,7 @@ impl Transitions {
 
     /// Returns the outcome of the start, if it has finished.
     pub(crate) fn start_outcome(&self) -> Option<Result<(), FutureError>> {
-        match &self.0.lock().start {
+        match &self.state.lock().start {
             Start::Finished(outcome) => Some(outcome.clone()),
             Start::Running | Start::Waiting => None,
         }
@@ -123,7 +198,7 @@ impl Transitions {
 
     /// Returns a future of the outcome of the start.
     pub(crate) fn start_finished(&self) -> Future<()> {
-        let mut state = self.0.lock();
+        let mut state = self.state.lock();
         if let Start::Finished(outcome) = &state.start {
             return Future::from(outcome.clone());
         }
@@ -134,24 +209,57 @@ impl Transitions {
         future
     }
 
-    /// Terminates `actor` if it is still running `timeout` after it has begun to stop.
-    pub(crate) fn limit_stop(&self, actor: Weak<dyn AnyProcess>, timeout: Duration) {
-        self.0.lock().stop = Stop::Limited { timeout, actor };
+    pub(crate) fn has_start_timed_out(&self) -> bool {
+        self.state.lock().has_start_timed_out
+    }
+
+    pub(crate) fn note_restarting(&self) {
+        self.state.lock().is_restarting = true;
+    }
+
+    pub(crate) fn is_restarting(&self) -> bool {
+        self.state.lock().is_restarting
+    }
+
+    pub(crate) fn lineage(&self) -> Option<Arc<Lineage>> {
+        self.supervised.get().map(|supervised| Arc::clone(&supervised.lineage))
+    }
+
+    fn stop_limit(&self) -> Option<&Arc<StopLimit>> {
+        self.supervised.get()?.stop_limit.as_ref()
     }
 
     /// Starts the shutdown timeout, unless it is already running.
     pub(crate) fn note_stopping(&self) {
-        let mut state = self.0.lock();
-        let Stop::Limited { timeout, actor: weak } = &state.stop else { return };
-        let (timeout, weak) = (*timeout, Weak::clone(weak));
-        let Some(actor) = weak.upgrade() else { return };
-        if timeout.is_zero() {
-            state.stop = Stop::Unlimited;
-            drop(state);
-            return actor.terminate();
+        if let Some(limit) = self.stop_limit() {
+            limit.begin_stop();
         }
-        let deadline = actor.shared().node.clock().after(timeout, move || terminate_late(&weak, timeout));
-        state.stop = Stop::Begun(deadline);
+    }
+}
+
+impl Supervised {
+    fn watch_start(&self) -> Vec<Timer> {
+        let Some(actor) = self.actor.upgrade() else { return Vec::new() };
+        let after = |wait, f: fn(Arc<dyn AnyProcess>)| {
+            let weak = Weak::clone(&self.actor);
+            actor.shared().node.clock().after(wait, move || weak.upgrade().into_iter().for_each(f))
+        };
+        let timeout = self.settings.start_timeout.map(|timeout| after(timeout, cancel_start));
+        timeout.into_iter().chain([after(SLOW_START, log_slow_start)]).collect()
+    }
+}
+
+fn log_slow_start(actor: Arc<dyn AnyProcess>) {
+    let (pid, key) = (actor.shared().upid(), actor.shared().key());
+    warn!(%pid, key, after = ?SLOW_START, "process is still starting; its messages and later children wait");
+}
+
+fn cancel_start(actor: Arc<dyn AnyProcess>) {
+    let mut state = actor.shared().track_transitions().state.lock();
+    if matches!(state.start, Start::Waiting) {
+        state.has_start_timed_out = true;
+        drop(state);
+        actor.terminate();
     }
 }
 
@@ -167,13 +275,5 @@ impl State {
 fn complete(waiter: Option<Promise<()>>) {
     if let Some(waiter) = waiter {
         waiter.set(());
-    }
-}
-
-fn terminate_late(actor: &Weak<dyn AnyProcess>, timeout: Duration) {
-    if let Some(actor) = actor.upgrade() {
-        warn!(pid = %actor.shared().upid(), ?timeout, "terminating a process that exceeded its shutdown timeout");
-        actor.shared().node.note_abandoned_work();
-        actor.terminate();
     }
 }

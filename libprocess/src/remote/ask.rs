@@ -24,9 +24,7 @@ impl Node {
             Some((token, Message::Request(request))) => self.serve_ask(from, id, token, request),
             Some((token, Message::Cancel)) => self.cancel_incoming_ask(from.address(), token),
             Some((token, Message::Reply(outcome))) => {
-                if let Some(number) = self.remote().tokens.number_of(token) {
-                    self.complete_ask(number, outcome);
-                }
+                self.receive_reply(token, outcome);
             }
             None => self.dead_letter(
                 &Upid::new(id, self.address()),

@@ -85,11 +85,12 @@ pub trait Network: Send + Sync + 'static {
         None
     }
 
-    /// Returns the seed of the ids of remote asks and monitors, or `None` to make them random. The default is a
-    /// constant, so that every run sends the same bytes.
+    /// Returns the seed of the ids of remote asks and monitors, or `None` to make them random. A simulator should
+    /// return a different number for each start of a node, and a network between real machines `None`.
     ///
-    /// If a node can restart at the same address, return a different number for each start, or it may accept a
-    /// reply that was meant for its predecessor. A network between real machines should return `None`.
+    /// With the default, 0, monitors have the same ids in every run. The ids of asks are random, so that a restarted
+    /// node takes no reply of its predecessor. With a paused clock or a custom scheduler, they depend on the time
+    /// and the request instead.
     fn incarnation(&self) -> Option<u64> {
         Some(0)
     }

@@ -11,6 +11,7 @@ use super::handle::Handle;
 use super::kept_mailbox::KeptMailbox;
 use crate::bounded::Bound;
 use crate::node::WeakNode;
+use crate::pid::lineage::{self, Lineage};
 use crate::sync::waiters::Waiters;
 use crate::{Future, FutureError, Node, Pid, Process, Promise, Upid};
 
@@ -43,7 +44,11 @@ pub(super) struct Slot<P, H> {
 
 type OnAdoption = Box<dyn FnOnce(&Node) + Send>;
 
+/// Tells a supervisor that the start of an actor awaits its child.
+pub(super) type OnAwaited = Arc<dyn Fn(Arc<Lineage>) + Send + Sync>;
+
 struct State<H> {
+    on_awaited: Option<OnAwaited>,
     /// The current instance and the number of its exit hook.
     current: Option<(u64, H)>,
     /// The node of the latest supervisor.
@@ -75,6 +80,7 @@ impl<H> State<H> {
 impl<P: Process, H: Handle<P>> Slot<P, H> {
     pub(super) fn new(name: String, bound: Option<Bound>) -> Self {
         let state = State {
+            on_awaited: None,
             current: None,
             node: None,
             on_adoption: Vec::new(),
@@ -103,14 +109,26 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
     }
 
     /// Records that a supervisor on `node` is going to start the child.
-    pub(super) fn adopt(&self, node: &Node) {
+    pub(super) fn adopt(&self, node: &Node, on_awaited: OnAwaited) {
         let mut state = self.state.lock();
+        state.on_awaited = Some(on_awaited);
         state.node = Some(node.downgrade());
         let callbacks = std::mem::take(&mut state.on_adoption);
         drop(state);
         callbacks.into_iter().for_each(|callback| callback(node));
         if let Some(kept) = self.kept.get() {
             kept.adopt(node);
+        }
+    }
+
+    /// Records that the code on this thread is going to wait for the child.
+    pub(super) fn note_awaited(&self) {
+        let Some(waiter) = lineage::starting() else { return };
+        let state = self.state.lock();
+        let on_awaited = state.on_awaited.clone().filter(|_| state.alive().is_none());
+        drop(state);
+        if let Some(on_awaited) = on_awaited {
+            on_awaited(waiter);
         }
     }
 
@@ -191,6 +209,7 @@ impl<P: Process, H: Handle<P>> Child<P, H> {
         let canceled = state.waiting.push(promise);
         drop(state);
         canceled.into_iter().for_each(Promise::discard);
+        self.slot.note_awaited();
         future
     }
 }

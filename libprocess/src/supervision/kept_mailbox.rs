@@ -55,7 +55,7 @@ impl<P: Process> KeptMailbox<P> {
         if state.closed {
             return false;
         }
-        let evicted = state.backlog.push(Entry { job, permit });
+        let evicted = state.backlog.push(Entry { job, permit, ticket: None });
         state.hold_shutdown();
         let instance = state.instance.clone();
         drop(state);

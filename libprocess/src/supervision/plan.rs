@@ -57,8 +57,10 @@ pub(super) struct Plan {
     ending: usize,
     forgotten: VecDeque<Key>,
     wake: Option<Time>,
-    /// The child whose start the others wait for.
-    starting: Option<Key>,
+    /// The children whose starts the others wait for.
+    starting: BTreeSet<Key>,
+    /// The waiting children that one of those awaits, and that therefore cannot wait for it.
+    awaited: BTreeSet<Key>,
     /// The initial children that have not started yet.
     unstarted: BTreeSet<Key>,
     startup: Startup,
@@ -131,7 +133,8 @@ impl Plan {
             ending: 0,
             forgotten: VecDeque::new(),
             wake: None,
-            starting: None,
+            starting: BTreeSet::new(),
+            awaited: BTreeSet::new(),
             unstarted: BTreeSet::new(),
             startup: Startup::InProgress,
         }
@@ -149,7 +152,7 @@ impl Plan {
 
     /// Records that a child has started.
     pub(super) fn started(&mut self, key: Key) {
-        self.starting.take_if(|starting| *starting == key);
+        self.starting.remove(&key);
         self.unstarted.remove(&key);
     }
 
@@ -293,10 +296,13 @@ impl Plan {
     /// Removes a member from the index of its state.
     fn unindex(&mut self, key: Key, state: State) {
         match state {
-            State::Waiting { until } => _ = self.waiting.remove(&(until, key)),
+            State::Waiting { until } => {
+                self.waiting.remove(&(until, key));
+                self.awaited.remove(&key);
+            }
             State::StopQueued { .. } => _ = self.stop_queue.remove(&key),
             State::Ending { .. } => self.ending -= 1,
-            State::Running { .. } => _ = self.starting.take_if(|starting| *starting == key),
+            State::Running { .. } => _ = self.starting.remove(&key),
         }
     }
 
@@ -344,11 +350,14 @@ impl Plan {
     /// Returns the waiting child that starts next, with the time at which it is due.
     fn next_waiting(&self, now: Time) -> Option<(Time, Key)> {
         let mut waiting = self.waiting.iter().copied();
+        if !self.awaited.is_empty() {
+            return waiting.find(|(_, key)| self.awaited.contains(key));
+        }
         if self.strategy != Strategy::OneForOne {
-            return waiting.min_by_key(|(_, key)| *key).filter(|_| self.starting.is_none());
+            return waiting.min_by_key(|(_, key)| *key).filter(|_| self.starting.is_empty());
         }
         // Independent children wait for each other only until their first start.
-        if self.starting.is_some() {
+        if !self.starting.is_empty() {
             return waiting.find(|(_, key)| !self.unstarted.contains(key));
         }
         let first_due = self.unstarted.iter().find_map(|key| match self.state(*key) {
@@ -370,7 +379,7 @@ impl Plan {
             if !is_ordered {
                 return Some(Effect::Start(key));
             }
-            self.starting = Some(key);
+            self.starting.insert(key);
             return Some(Effect::StartInOrder(key));
         }
         if self.wake.is_some_and(|wake| wake > now && wake <= until) {
@@ -382,7 +391,18 @@ impl Plan {
 
     /// Returns `true` if other children wait for this one to start.
     pub(super) fn awaits_start_of(&self, key: Key) -> bool {
-        self.starting == Some(key)
+        self.starting.contains(&key)
+    }
+
+    pub(super) fn starting(&self) -> impl Iterator<Item = Key> {
+        self.starting.iter().copied()
+    }
+
+    /// Lets a child start out of order, because a starting child awaits it.
+    pub(super) fn start_early(&mut self, key: Key) {
+        if matches!(self.state(key), Some(State::Waiting { .. })) {
+            self.awaited.insert(key);
+        }
     }
 
     pub(super) fn is_running(&self) -> bool {

@@ -5,11 +5,12 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::child::{Open, Slot};
+use super::child::{OnAwaited, Open, Slot};
 use super::handle::Handle;
 use super::{Child, Restart, Shutdown, Supervisor};
 use crate::bounded::{Bound, BoundedPid};
-use crate::pid::{AnyProcess, Hook, supervise};
+use crate::pid::lineage::Lineage;
+use crate::pid::{AnyProcess, Hook, Supervision, supervise};
 use crate::{Exit, Failure, Node, Pid, Process, SpawnError, panic};
 
 type Start<P> = Arc<dyn Fn() -> Result<P, Failure> + Send + Sync>;
@@ -118,8 +119,9 @@ impl<P: Process, H: Handle<P>> ChildSpec<P, H> {
         Self { restart, ..self }
     }
 
-    /// Sets the shutdown timeout. It applies however the child begins to stop: at the request of its supervisor or
-    /// of another caller, or on its own.
+    /// Sets the shutdown timeout. If the supervisor stops the child, it covers the queued messages and the stop hooks
+    /// together. Otherwise it covers the hooks, and the child handles its queued messages for as long as it takes
+    /// at least one in that time, or in five seconds with [`Shutdown::AtOnce`].
     pub fn shutdown(self, shutdown: Shutdown) -> Self {
         Self { shutdown, ..self }
     }
@@ -165,11 +167,16 @@ pub(super) trait AnyChild: Any + Send {
     fn restart(&self) -> Restart;
     fn shutdown(&self) -> Shutdown;
     /// Records that a supervisor on `node` is going to start the child.
-    fn adopt(&self, node: &Node);
+    fn adopt(&self, node: &Node, on_awaited: OnAwaited);
     /// If a previous instance still holds the child's id, registers a hook for its exit and returns `true`.
     fn await_previous(&self, ended: Hook) -> bool;
     /// Starts an instance and registers a hook for its exit.
-    fn start(&self, node: &Node, ended: Hook) -> Result<Arc<dyn AnyProcess>, NotStarted>;
+    fn start(
+        &self,
+        node: &Node,
+        supervisor: Option<Arc<Lineage>>,
+        ended: Hook,
+    ) -> Result<Arc<dyn AnyProcess>, NotStarted>;
     /// Stops the current instance within its shutdown timeout.
     fn end(&self);
     fn terminate_now(&self);
@@ -218,8 +225,8 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         self.shutdown
     }
 
-    fn adopt(&self, node: &Node) {
-        self.slot.0.adopt(node);
+    fn adopt(&self, node: &Node, on_awaited: OnAwaited) {
+        self.slot.0.adopt(node, on_awaited);
     }
 
     fn await_previous(&self, ended: Hook) -> bool {
@@ -229,7 +236,12 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         true
     }
 
-    fn start(&self, node: &Node, ended: Hook) -> Result<Arc<dyn AnyProcess>, NotStarted> {
+    fn start(
+        &self,
+        node: &Node,
+        supervisor: Option<Arc<Lineage>>,
+        ended: Hook,
+    ) -> Result<Arc<dyn AnyProcess>, NotStarted> {
         let process = panic::catch(|| (self.start)())
             .map_err(|panic| NotStarted::Ended(Exit::Panicked(panic.text().into())))?
             .map_err(|failure| NotStarted::Ended(Exit::Failed(failure)))?;
@@ -237,7 +249,11 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         let id = self.named.then(|| self.name());
         // Fill the slot before the actor runs, because it may look up its own handle.
         let fill = |pid: H| {
-            supervise(&(pid.pid().shared as _), self.shutdown.timeout());
+            let (supervisor, shutdown_timeout) = (supervisor.clone(), self.shutdown.timeout());
+            supervise(
+                &(pid.pid().shared as _),
+                Supervision { supervisor, shutdown_timeout, ..Supervision::default() },
+            );
             self.slot.0.fill(number, pid);
         };
         let pid = H::spawn(node, id, process, self.bound, fill).inspect_err(|_| self.slot.0.clear(number))?;
@@ -254,7 +270,10 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
     fn end(&self) {
         match self.slot.0.current() {
             Some(pid) if self.shutdown.timeout() == Some(Duration::ZERO) => pid.pid().terminate(),
-            Some(pid) => pid.pid().shutdown(),
+            Some(pid) => {
+                pid.pid().shutdown();
+                pid.pid().shared.note_stopping();
+            }
             None => {}
         }
     }

@@ -216,7 +216,7 @@ impl Supervisor {
     fn add(&mut self, cx: &Context<Self>, child: Box<dyn AnyChild>, is_new: bool) {
         let add = if is_new { Plan::add } else { Plan::add_initial };
         let key = add(&mut self.plan, child.name().to_owned(), child.restart(), cx.now());
-        child.adopt(cx.node());
+        child.adopt(cx.node(), Self::on_awaited(cx, key));
         self.names.insert((child.name().to_owned(), key));
         self.children.insert(
             key,
@@ -268,7 +268,7 @@ impl Supervisor {
         let is_new = std::mem::take(&mut entry.is_new);
         let ended =
             cx.hook(move |supervisor: &mut Self, cx, exit| supervisor.ended(cx, key, generation, &exit));
-        let exit = match entry.child.start(cx.node(), ended) {
+        let exit = match entry.child.start(cx.node(), cx.shared().track_transitions().lineage(), ended) {
             Ok(instance) => {
                 entry.instance = Some(Arc::clone(&instance));
                 if self.plan.awaits_start_of(key) {
@@ -336,6 +336,9 @@ impl Supervisor {
     fn end(&mut self, cx: &mut Context<Self>, key: Key) {
         let Some(entry) = self.children.get_mut(&key) else { return };
         let generation = entry.generation;
+        if let Some(instance) = entry.instance.as_ref().filter(|_| self.plan.retains(key)) {
+            instance.shared().track_transitions().note_restarting();
+        }
         // The instance enforces its own shutdown timeout.
         entry.child.end();
         if let Some(timeout) = entry.child.shutdown().timeout() {

@@ -6,6 +6,7 @@ use std::pin::Pin;
 use tracing::level_filters::LevelFilter;
 use tracing::{Span, field, span, trace_span};
 
+use super::carried_span::CarriedSpan;
 use super::depth::{self, Hops};
 use super::{CURRENT, TARGET, TraceContext, current, enabled};
 use crate::Process;
@@ -36,7 +37,7 @@ impl Drop for Scope {
 /// The trace context and span in which a message is sent.
 pub(crate) struct Origin {
     context: Option<TraceContext>,
-    span: Span,
+    span: CarriedSpan,
     /// The number of messages in the chain that led to the span.
     hops: u8,
 }
@@ -72,23 +73,23 @@ pub(crate) fn handler_origin() -> Option<Box<Origin>> {
 impl Origin {
     fn here() -> Self {
         let span = Span::current();
-        Self { context: current(), hops: Hops::of(&span), span }
+        Self { context: current(), hops: Hops::of(&span), span: CarriedSpan::new(span) }
     }
 
     #[inline(never)]
     fn capture_sender() -> Option<Box<Self>> {
         let here = Self::here();
-        (enabled() || (!here.span.is_none() && here.can_nest())).then(|| Box::new(here))
+        (enabled() || (!here.span.here().is_none() && here.can_nest())).then(|| Box::new(here))
     }
 
     fn can_nest(&self) -> bool {
-        depth::can_nest(self.hops, &self.span)
+        depth::can_nest(self.hops, self.span.here())
     }
 
     /// Creates an origin for a trace that started outside this program.
     #[cfg(feature = "http")]
     pub(super) fn outside(context: TraceContext) -> Self {
-        Self { context: Some(context), span: Span::none(), hops: 0 }
+        Self { context: Some(context), span: CarriedSpan::new(Span::none()), hops: 0 }
     }
 
     #[cfg(feature = "http")]
@@ -99,15 +100,16 @@ impl Origin {
     #[inline(never)]
     fn capture() -> Option<Box<Self>> {
         let mut here = Self::here();
-        if !depth::can_continue(&here.span) {
-            here.span = Span::none();
+        if !depth::can_continue(here.span.here()) {
+            here.span = CarriedSpan::new(Span::none());
         }
-        (here.context.is_some() || !here.span.is_none()).then(|| Box::new(here))
+        (here.context.is_some() || !here.span.here().is_none()).then(|| Box::new(here))
     }
 
     /// Enters the origin's span and context on this thread.
     pub(crate) fn enter(&self) -> (span::Entered<'_>, Scope, Hops) {
-        (self.span.enter(), Scope::enter(self.context), Hops::enter(&self.span, self.hops))
+        let span = self.span.here();
+        (span.enter(), Scope::enter(self.context), Hops::enter(span, self.hops))
     }
 
     /// Wraps a future so that it enters the origin whenever it is polled.
@@ -132,7 +134,7 @@ impl Origin {
         let can_nest = self.can_nest();
         let span = trace_span!(
             target: TARGET,
-            parent: self.span.id().filter(|_| can_nest),
+            parent: self.span.here().id().filter(|_| can_nest),
             "message",
             pid = %to.upid(),
             kind,
@@ -143,9 +145,13 @@ impl Origin {
             parent_id,
         );
         if !can_nest {
-            span.follows_from(&self.span);
+            span.follows_from(self.span.here());
         }
-        Self { context: Some(context), span, hops: if can_nest { self.hops + 1 } else { 1 } }
+        Self {
+            context: Some(context),
+            span: CarriedSpan::new(span),
+            hops: if can_nest { self.hops + 1 } else { 1 },
+        }
     }
 }
 

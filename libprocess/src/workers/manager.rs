@@ -1,186 +1,142 @@
-//! The actor that creates the workers of its queues, and stops them.
+//! The actor that creates the workers of its queues, and decides when each may stop.
 
-use std::collections::BTreeMap;
+use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
 
-use parking_lot::{Mutex, RwLock};
 use tracing::warn;
 
-use super::{Lifetime, Settings, WorkQueue};
-use crate::bounded::Sink;
-use crate::pid::ProcessCell;
-use crate::runtime::Wakeup;
-use crate::supervision::{ChildSpec, Restart, Shutdown};
-use crate::{Address, Context, Failure, Future, Node, Pid, Process, Promise};
-
-/// The state that a manager shares with its queues. It outlives the instances of a supervised manager.
-pub(crate) struct Managed<P> {
-    pub(super) node: Node,
-    pub(super) settings: Settings,
-    mailbox: RwLock<Option<Arc<dyn Sink<Manager<P>>>>>,
-    /// Whether new messages are rejected.
-    is_closed: AtomicBool,
-    state: Mutex<State<P>>,
-}
-
-struct State<P> {
-    phase: Phase,
-    /// The queue of each reserved slot, in the order of their registration.
-    queues: BTreeMap<u64, Arc<WorkQueue<P>>>,
-    registrations: u64,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Phase {
-    Running,
-    /// The workers handle the remaining messages and stop.
-    Draining,
-    /// No more workers are started.
-    Stopped,
-}
-
-/// Keeps a manager from finishing its shutdown.
-pub(super) struct Registration<P: Process> {
-    managed: Arc<Managed<P>>,
-    number: u64,
-}
+use super::managed::Phase;
+use super::pacer::Pacer;
+use super::slot::Slot;
+use super::stopping::{Cause, StopRequest, Turn};
+use super::{Lifetime, Managed, WorkQueue};
+use crate::pid::Stage;
+use crate::{Context, Pid, Process};
 
 pub(crate) struct Manager<P> {
     managed: Arc<Managed<P>>,
     /// The queue whose workers start with the manager.
     permanent: Option<Arc<WorkQueue<P>>>,
+    /// The slots that wait for another worker to make room, or for the next instance of the manager.
+    waiting: VecDeque<Start<P>>,
+    stops: Pacer<StopRequest<P>>,
 }
 
-impl<P: Process> Managed<P> {
-    pub(crate) fn new(node: &Node, settings: Settings) -> Arc<Self> {
-        let state = State { phase: Phase::Running, queues: BTreeMap::new(), registrations: 0 };
-        Arc::new(Self {
-            node: node.clone(),
-            settings,
-            mailbox: RwLock::new(None),
-            is_closed: AtomicBool::new(false),
-            state: Mutex::new(state),
-        })
-    }
-
-    /// Spawns the manager on its own. It starts the workers of `permanent` at once.
-    pub(crate) fn spawn(self: &Arc<Self>, permanent: Option<Arc<WorkQueue<P>>>) {
-        // The manager must know its mailbox before it runs.
-        let set_mailbox = |cell: &ProcessCell<Manager<P>>| {
-            let _replaced = self.mailbox.write().replace(Arc::clone(cell) as _);
-            Arc::clone(cell)
-        };
-        self.node.spawn_generated(Manager { managed: Arc::clone(self), permanent }, set_mailbox);
-    }
-
-    /// Like [`Managed::spawn`], for a supervised manager.
-    pub(crate) fn child_spec(
-        self: &Arc<Self>,
-        name: &str,
-        permanent: Option<Arc<WorkQueue<P>>>,
-    ) -> ChildSpec<Manager<P>> {
-        let managed = Arc::clone(self);
-        let create = move || Manager { managed: Arc::clone(&managed), permanent: permanent.clone() };
-        let spec = ChildSpec::new(name, create).unnamed().keep_mailbox();
-        *self.mailbox.write() = Some(spec.handle().mailbox().0);
-        spec.restart(Restart::Transient).shutdown(Shutdown::Patient)
-    }
-
-    fn mailbox(&self) -> Option<Arc<dyn Sink<Manager<P>>>> {
-        self.mailbox.read().clone()
-    }
-
-    pub(super) fn tell(&self, f: impl FnOnce(&mut Manager<P>, &mut Context<Manager<P>>) + Send + 'static) {
-        if let Some(mailbox) = self.mailbox() {
-            mailbox.push_job(None, Wakeup::Pool, Box::new(|body| f(&mut body.process, &mut body.cx)));
-        }
-    }
-
-    pub(super) fn is_closed(&self) -> bool {
-        self.is_closed.load(Ordering::Acquire)
-    }
-
-    /// Returns the number of workers that are running or about to start.
-    pub(crate) fn workers(&self) -> usize {
-        self.state.lock().queues.len()
-    }
-
-    /// Registers a slot of `queue`. Returns `None` if there will be no manager to start its worker.
-    pub(super) fn register(self: &Arc<Self>, queue: &Arc<WorkQueue<P>>) -> Option<Registration<P>> {
-        let mut state = self.state.lock();
-        if state.phase == Phase::Stopped || self.mailbox().is_none_or(|mailbox| mailbox.is_closed()) {
-            return None;
-        }
-        state.registrations += 1;
-        let number = state.registrations;
-        state.queues.insert(number, Arc::clone(queue));
-        Some(Registration { managed: Arc::clone(self), number })
-    }
-
-    /// Returns a future that completes when the manager has shut down.
-    pub(crate) fn shutdown(&self) -> Future<()> {
-        self.is_closed.store(true, Ordering::Release);
-        let (promise, stopped) = Promise::pair();
-        self.tell(move |manager, cx| {
-            promise.associate(cx.pid().wait());
-            manager.shutdown(cx);
-        });
-        // The message is dropped if the manager has already exited.
-        let stopped = stopped.recover(|_| Future::ready(()));
-        match self.settings.shutdown.timeout() {
-            // A supervised manager may not have started yet.
-            Some(timeout) => stopped.after(self.node.clock(), timeout, |_| Future::ready(())),
-            None => stopped,
-        }
-    }
-
-    /// Sets the outcome of the start of a manager that has a permanent queue.
-    pub(super) fn finish_start(&self, outcome: Result<(), Failure>) {
-        if self.settings.lifetime == Lifetime::Permanent {
-            self.tell(|_, cx| cx.shared().track_transitions().finish_start(outcome));
-        }
-    }
-
-    /// Returns a future of that outcome.
-    pub(crate) fn started(&self) -> Future<()> {
-        let (promise, started) = Promise::pair();
-        self.tell(|_, cx| promise.associate(cx.shared().track_transitions().start_finished()));
-        started
-    }
-
-    fn queues(&self) -> Vec<Arc<WorkQueue<P>>> {
-        let mut queues: Vec<_> = self.state.lock().queues.values().cloned().collect();
-        queues.dedup_by(|one, other| Arc::ptr_eq(one, other));
-        queues
-    }
-}
-
-impl<P: Process> Drop for Registration<P> {
-    fn drop(&mut self) {
-        let mut state = self.managed.state.lock();
-        let _queue = state.queues.remove(&self.number);
-        let is_drained = state.phase == Phase::Draining && state.queues.is_empty();
-        drop(state);
-        if is_drained {
-            self.managed.tell(Manager::stop_if_drained);
-        }
-    }
-}
+/// Starts the worker of a slot. Dropping it gives up the slot.
+type Start<P> = Box<dyn FnOnce(&Context<Manager<P>>) + Send>;
 
 impl<P: Process> Manager<P> {
-    fn stop_if_drained(&mut self, cx: &mut Context<Self>) {
-        let mut state = self.managed.state.lock();
-        if state.phase == Phase::Draining && state.queues.is_empty() {
-            state.phase = Phase::Stopped;
-            cx.terminate();
+    pub(super) fn new(managed: Arc<Managed<P>>, permanent: Option<Arc<WorkQueue<P>>>) -> Self {
+        let stops = Pacer::new(managed.settings.stops_max);
+        Self { managed, permanent, waiting: VecDeque::new(), stops }
+    }
+
+    pub(super) fn start(&mut self, cx: &mut Context<Self>, slot: Slot<P>) {
+        if self.waiting.is_empty() && self.has_room() {
+            return slot.start(cx);
+        }
+        self.waiting.push_back(Box::new(|cx| slot.start(cx)));
+        self.advance(cx);
+    }
+
+    pub(super) fn stop(&mut self, cx: &mut Context<Self>, request: StopRequest<P>) {
+        self.stops.push(request);
+        self.advance(cx);
+    }
+
+    pub(super) fn end_turn(&mut self, cx: &mut Context<Self>, took: Option<Duration>) {
+        self.stops.end(took);
+        self.advance(cx);
+    }
+
+    fn has_room(&self) -> bool {
+        let is_below = |limit| self.managed.state.lock().workers < limit;
+        !self.managed.is_restarting() && self.managed.settings.workers_max.is_none_or(is_below)
+    }
+
+    /// Begins the starts and stops that are due.
+    pub(super) fn advance(&mut self, cx: &mut Context<Self>) {
+        while !self.waiting.is_empty()
+            && self.has_room()
+            && let Some(start) = self.waiting.pop_front()
+        {
+            start(cx);
+        }
+        self.evict();
+        while let Some(request) = self.stops.next() {
+            request.grant(Turn::new(cx));
+        }
+        self.terminate_if_drained(cx);
+    }
+
+    /// Stops idle workers until each waiting slot has one that makes room for it.
+    fn evict(&mut self) {
+        while self.waiting.len() > self.stops.len() && !self.managed.is_restarting() {
+            let mut state = self.managed.state.lock();
+            let Some((_, queue)) = state.idle.pop_first() else {
+                state.needs_idle = true;
+                return;
+            };
+            drop(state);
+            if let Some(queue) = queue.upgrade()
+                && let Some(worker) = queue.only_worker()
+            {
+                self.stops.push(StopRequest { queue, worker, slot: 0, cause: Cause::Evicted });
+            }
         }
     }
 
-    fn stop_late(&mut self, cx: &mut Context<Self>) {
+    fn terminate_if_drained(&self, cx: &mut Context<Self>) {
+        let mut state = self.managed.state.lock();
+        match state.phase {
+            Phase::Draining if state.queues.is_empty() => state.phase = Phase::Stopped,
+            Phase::Restarting if state.workers == 0 => {}
+            _ => return,
+        }
+        cx.terminate();
+    }
+
+    fn workers(&self) -> Vec<Pid<P>> {
+        let of_queue =
+            |queue: &Arc<WorkQueue<P>>| queue.state.lock().roster.workers().cloned().collect::<Vec<_>>();
+        self.managed.queues().iter().flat_map(of_queue).collect()
+    }
+
+    fn limit_shutdown(&self, cx: &mut Context<Self>) {
+        let Some(timeout) = self.managed.settings.shutdown_timeout() else { return };
+        self.managed.note_progress();
+        cx.spawn_timer(timeout, move |manager, cx| manager.check_shutdown(cx, timeout));
+        if self.managed.settings.shutdown.is_some() {
+            // A stop that began later would have too little time.
+            cx.spawn_timer(timeout / 2, |manager, cx| {
+                manager.stops.open_window();
+                manager.advance(cx);
+            });
+        }
+    }
+
+    fn check_shutdown(&mut self, cx: &mut Context<Self>, timeout: Duration) {
+        let stalled = cx.now() - self.managed.state.lock().progress_at;
+        if self.managed.settings.shutdown.is_none() && stalled < timeout {
+            cx.spawn_timer(timeout - stalled, move |manager, cx| manager.check_shutdown(cx, timeout));
+            return;
+        }
         warn!(manager = %cx.upid(), "terminating the workers that exceeded the shutdown timeout");
         cx.node().note_abandoned_work();
-        self.managed.state.lock().phase = Phase::Stopped;
+        // A keyed actor has state to save even if its stop has not begun.
+        let is_keyed = self.managed.settings.lifetime != Lifetime::Permanent;
+        let is_cut_off = |worker: &&Pid<P>| match worker.shared.lifecycle.stage() {
+            Stage::Running => is_keyed,
+            stage => stage == Stage::Stopping,
+        };
+        let cut_off = self.workers().iter().filter(is_cut_off).count();
+        let mut state = self.managed.state.lock();
+        state.failed_stops += cut_off;
+        if state.phase == Phase::Draining {
+            state.phase = Phase::Stopped;
+        }
         cx.terminate();
     }
 }
@@ -194,6 +150,9 @@ impl<P: Process> Process for Manager<P> {
         if std::mem::replace(&mut state.phase, Phase::Running) == Phase::Stopped {
             self.managed.is_closed.store(false, Ordering::Release);
         }
+        state.instance = Some(cx.weak_pid());
+        state.failed_stops = 0;
+        self.managed.is_restarting.store(false, Ordering::Release);
         drop(state);
         if let Some(queue) = &self.permanent {
             cx.shared().track_transitions().extend_start();
@@ -202,15 +161,17 @@ impl<P: Process> Process for Manager<P> {
     }
 
     fn shutdown(&mut self, cx: &mut Context<Self>) {
-        self.managed.is_closed.store(true, Ordering::Release);
-        if std::mem::replace(&mut self.managed.state.lock().phase, Phase::Draining) == Phase::Draining {
-            return;
+        let is_restart =
+            cx.shared().transitions().is_some_and(|it| it.is_restarting()) && !self.managed.is_closed();
+        let phase = if is_restart { Phase::Restarting } else { Phase::Draining };
+        self.managed.is_restarting.store(is_restart, Ordering::Release);
+        self.managed.is_closed.fetch_or(!is_restart, Ordering::AcqRel);
+        let before = std::mem::replace(&mut self.managed.state.lock().phase, phase);
+        if before == Phase::Running {
+            self.managed.queues().iter().for_each(WorkQueue::wake_all);
+            self.limit_shutdown(cx);
         }
-        self.managed.queues().iter().for_each(WorkQueue::wake_all);
-        if let Some(timeout) = self.managed.settings.shutdown.timeout() {
-            cx.spawn_timer(timeout, Self::stop_late);
-        }
-        self.stop_if_drained(cx);
+        self.advance(cx);
     }
 
     /// Terminates the workers that remain. Their queued messages wait for the next instance, if there is one.
@@ -220,9 +181,6 @@ impl<P: Process> Process for Manager<P> {
             state.phase = Phase::Stopped;
         }
         drop(state);
-        for queue in self.managed.queues() {
-            let workers: Vec<Pid<P>> = queue.state.lock().roster.workers().cloned().collect();
-            workers.iter().for_each(Pid::terminate);
-        }
+        self.workers().iter().for_each(Pid::terminate);
     }
 }

@@ -4,15 +4,15 @@
 //! it, which the worker reaches when the handler has finished. A worker whose token finds no message is idle.
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use parking_lot::Mutex;
 
 use super::roster::{Activity, Roster};
 use super::slot::Slot;
 use super::{Factory, Lifetime, Managed};
+use crate::address::Ticket;
 use crate::bounded::{Backlog, Capacity, Consumers, Entry, Lost, Permit, Permits, Sink};
-use crate::pid::{Pushed, push, push_waking};
+use crate::pid::{Pushed, push_waking};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
 use crate::{Context, DeadLetterReason, Failure, Node, Pid, Process, Timer, Upid, trace};
@@ -33,6 +33,8 @@ pub(super) struct State<P> {
     pub(super) start_failure: Option<Failure>,
     /// The idle timer, for a queue with one worker.
     pub(super) idle_check: Option<Timer>,
+    /// Its number among the candidates for eviction.
+    idle_number: Option<u64>,
 }
 
 /// What a worker does when it reaches its token.
@@ -46,8 +48,13 @@ impl<P: Process> WorkQueue<P> {
     pub(crate) fn new(managed: Arc<Managed<P>>, factory: Box<dyn Factory<P>>) -> Arc<Self> {
         let bound = managed.settings.bound;
         let roster = Roster::new(managed.settings.size);
-        let state =
-            Mutex::new(State { backlog: Backlog::new(bound), roster, start_failure: None, idle_check: None });
+        let state = Mutex::new(State {
+            backlog: Backlog::new(bound),
+            roster,
+            start_failure: None,
+            idle_check: None,
+            idle_number: None,
+        });
         let permits = bound.and_then(Permits::new);
         Arc::new_cyclic(|own| Self { own: Weak::clone(own), managed, factory, permits, state })
     }
@@ -120,10 +127,7 @@ impl<P: Process> WorkQueue<P> {
                 entry.start()(body);
             }
             Step::Wait => {}
-            Step::Stop => {
-                let timeout = self.managed.settings.shutdown.timeout().unwrap_or(Duration::MAX);
-                stop_after_replies(&body.cx, timeout / 2);
-            }
+            Step::Stop => self.stop_after_replies(slot, &body.cx),
         }
     }
 
@@ -142,69 +146,80 @@ impl<P: Process> WorkQueue<P> {
         let mut state = self.state.lock();
         let is_first = state.roster.activity(slot) == Some(Activity::Starting);
         let stale_failure = state.start_failure.take();
-        let step = if let Some(entry) = state.backlog.pop() {
+        let is_closed = self.managed.is_closed();
+        let step = if state.roster.activity(slot) == Some(Activity::Stopping) {
+            Step::Wait
+        } else if self.managed.is_restarting() || is_closed && state.backlog.is_empty() {
+            self.set_activity(&mut state, slot, Activity::Stopping);
+            Step::Stop
+        } else if let Some(entry) = state.backlog.pop() {
+            self.unlist(&mut state);
             state.roster.note_job(slot);
             Step::Run(entry)
-        } else if self.managed.is_closed() {
-            state.roster.set_activity(slot, Activity::Stopping);
-            Step::Stop
         } else {
-            state.roster.set_activity(slot, Activity::Idle { since: self.managed.node.now() });
+            self.set_activity(&mut state, slot, Activity::Idle { since: self.managed.node.now() });
             Step::Wait
         };
+        let is_listed = state.idle_number.is_some();
         drop(state);
+        if is_listed {
+            self.managed.announce_idle();
+        } else if is_closed {
+            self.managed.note_progress();
+        }
         drop(stale_failure); // Outside the lock, because it can be any error.
         (step, is_first)
     }
 
-    fn check_idle_after(self: &Arc<Self>, wait: Duration, slot: usize, cx: &Context<P>) {
-        /// Keeps a busy worker from checking all the time.
-        const WAIT_MIN: Duration = Duration::from_millis(1);
-        let queue = Arc::downgrade(self);
-        let timer = cx.node().clock().after(wait.max(WAIT_MIN), {
-            let worker = cx.weak_pid();
-            move || {
-                if let Some((queue, worker)) = queue.upgrade().zip(worker.upgrade()) {
-                    let _ =
-                        push(&worker.shared, move |body: &mut Body<P>| queue.stop_if_idle(slot, &body.cx));
-                }
-            }
-        });
-        self.state.lock().idle_check = Some(timer);
+    /// Also keeps the list of the candidates for eviction.
+    pub(super) fn set_activity(&self, state: &mut State<P>, slot: usize, activity: Activity) {
+        state.roster.set_activity(slot, activity);
+        self.unlist(state);
+        if self.managed.settings.workers_max.is_some() && matches!(activity, Activity::Idle { .. }) {
+            state.idle_number = Some(self.managed.list_idle(Weak::clone(&self.own)));
+        }
     }
 
-    fn stop_if_idle(self: &Arc<Self>, slot: usize, cx: &Context<P>) {
-        let Lifetime::UntilIdleFor(timeout) = self.managed.settings.lifetime else { return };
-        let mut state = self.state.lock();
-        let left = match state.roster.activity(slot) {
-            Some(Activity::Idle { since }) if !cx.has_pending_replies() => {
-                timeout.saturating_sub(cx.now() - since)
-            }
-            Some(Activity::Stopping) | None => return,
-            Some(_) => timeout.max(Duration::from_nanos(1)),
-        };
-        if left.is_zero() {
-            // From here on, messages wait for the next worker.
-            state.roster.set_activity(slot, Activity::Stopping);
-            drop(state);
-            cx.pid().shutdown();
-        } else {
-            drop(state);
-            self.check_idle_after(left, slot, cx);
+    pub(super) fn unlist(&self, state: &mut State<P>) {
+        if let Some(number) = state.idle_number.take() {
+            self.managed.unlist_idle(number);
         }
+    }
+
+    /// Returns the worker of a queue that has only one.
+    pub(super) fn only_worker(&self) -> Option<Pid<P>> {
+        self.state.lock().roster.workers().next().cloned()
     }
 
     /// Reports messages that no worker will handle.
     pub(super) fn discard(&self, lost: Lost<P>) {
-        if !lost.entries.is_empty() {
+        for _ in lost.entries.iter().filter(|entry| !entry.is_withdrawn()) {
             self.managed.node.note_abandoned_work();
+            self.dead_letter(DeadLetterReason::Terminated);
         }
-        lost.entries.iter().for_each(|_| self.dead_letter(DeadLetterReason::Terminated));
     }
 
     fn dead_letter(&self, reason: DeadLetterReason) {
         let node = &self.managed.node;
-        node.dead_letter(&Upid::new(P::ID_PREFIX, node.address()), None, reason);
+        node.keyed_dead_letter(&Upid::new(P::ID_PREFIX, node.address()), self.key().as_deref(), reason);
+    }
+
+    fn push(&self, entry: Entry<P>, wakeup: Wakeup) -> bool {
+        let Some(this) = self.own.upgrade() else { return false };
+        let Ok(Enqueued { slots, evicted }) = this.enqueue(entry) else {
+            self.dead_letter(DeadLetterReason::Terminated);
+            return false;
+        };
+        if evicted.is_some() {
+            self.dead_letter(DeadLetterReason::MailboxFull);
+        }
+        slots.into_iter().for_each(Slot::request_start);
+        if matches!(wakeup, Wakeup::Nearby) {
+            self.managed.note_awaited();
+        }
+        // Workers that shared the caller's thread would not run in parallel.
+        this.wake_worker(if self.managed.settings.size == 1 { wakeup } else { Wakeup::Pool });
+        true
     }
 
     /// Queues a message.
@@ -227,15 +242,6 @@ impl<P: Process> WorkQueue<P> {
     }
 }
 
-/// Shuts a worker down once it has sent its deferred replies, or after `patience`.
-fn stop_after_replies<P: Process>(cx: &Context<P>, patience: Duration) {
-    const INTERVAL: Duration = Duration::from_millis(10);
-    match patience.checked_sub(INTERVAL).filter(|_| cx.has_pending_replies()) {
-        Some(left) => drop(cx.delay(INTERVAL, move |_, cx| stop_after_replies(cx, left))),
-        None => cx.pid().shutdown(),
-    }
-}
-
 struct Enqueued<P: Process> {
     slots: Vec<Slot<P>>,
     evicted: Option<Entry<P>>,
@@ -246,8 +252,21 @@ impl<P: Process> Capacity for WorkQueue<P> {
         self.factory.name()
     }
 
+    fn key(&self) -> Option<String> {
+        self.factory.key()
+    }
+
+    fn backlog(&self) -> usize {
+        self.len()
+    }
+
+    fn note_withdrawn(&self) {
+        let removed = self.state.lock().backlog.note_withdrawn();
+        drop(removed); // Outside the lock.
+    }
+
     fn is_closed(&self) -> bool {
-        self.managed.is_closed()
+        self.managed.is_closed() || self.managed.has_ended()
     }
 
     fn permits(&self) -> Option<Permits> {
@@ -271,17 +290,12 @@ impl<P: Process> Capacity for WorkQueue<P> {
 
 impl<P: Process> Sink<P> for WorkQueue<P> {
     fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
-        let Some(this) = self.own.upgrade() else { return false };
-        let Ok(Enqueued { slots, evicted }) = this.enqueue(Entry { job: trace::job(job), permit }) else {
-            self.dead_letter(DeadLetterReason::Terminated);
-            return false;
-        };
-        if evicted.is_some() {
-            self.dead_letter(DeadLetterReason::MailboxFull);
-        }
-        slots.into_iter().for_each(Slot::request_start);
-        // Workers that shared the caller's thread would not run in parallel.
-        this.wake_worker(if self.managed.settings.size == 1 { wakeup } else { Wakeup::Pool });
-        true
+        self.push(Entry { job: trace::job(job), permit, ticket: None }, wakeup)
+    }
+
+    fn push_ask(&self, permit: Option<Permit>, ticket: Arc<Ticket>, job: Job<P>) -> bool {
+        ticket.set_queue(Weak::clone(&self.own) as _);
+        let job = trace::job(Arc::clone(&ticket).guard(permit, job));
+        self.push(Entry { job, permit: None, ticket: Some(ticket) }, Wakeup::Nearby)
     }
 }

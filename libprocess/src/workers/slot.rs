@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use tracing::{error, warn};
 
-use super::manager::{Manager, Registration};
+use super::managed::{Phase, Registration};
+use super::manager::Manager;
+use super::stopping::unclean_exit;
 use super::{Lifetime, WorkQueue};
-use crate::pid::{ProcessCell, supervise};
+use crate::pid::{ProcessCell, Stage, Supervision, supervise};
 use crate::runtime::Wakeup;
 use crate::supervision::StartFailed;
 use crate::{Context, Exit, Failure, Pid, Process, panic};
@@ -31,9 +33,9 @@ impl<P: Process> Slot<P> {
     /// Has the manager start a worker, after a backoff if the last one failed to start.
     pub(super) fn request_start(self) {
         let managed = Arc::clone(&self.queue.managed);
-        managed.tell(move |_, cx| match self.backoff() {
-            Duration::ZERO => self.start(cx),
-            wait => drop(cx.spawn_timer(wait, move |_, cx| self.start(cx))),
+        managed.tell(move |manager, cx| match self.backoff() {
+            Duration::ZERO => manager.start(cx, self),
+            wait => drop(cx.spawn_timer(wait, move |manager, cx| manager.start(cx, self))),
         });
     }
 
@@ -50,7 +52,7 @@ impl<P: Process> Slot<P> {
         is_permanent || self.queue.len() > 0
     }
 
-    fn start(self, cx: &Context<Manager<P>>) {
+    pub(super) fn start(self, cx: &Context<Manager<P>>) {
         if !self.needs_worker() {
             return;
         }
@@ -58,20 +60,61 @@ impl<P: Process> Slot<P> {
             Ok(process) => process,
             Err(panic) => return self.exited(Exit::Panicked(panic.text().into())),
         };
-        let shutdown_timeout = self.queue.managed.settings.shutdown.timeout();
+        self.queue.managed.state.lock().workers += 1;
         let cell = cx.node().spawn_generated(process, |cell: &ProcessCell<P>| {
-            supervise(&(Arc::clone(cell) as _), shutdown_timeout);
+            supervise(&(Arc::clone(cell) as _), self.supervision(cx));
             self.queue.state.lock().roster.occupy(self.index, Pid { shared: Arc::clone(cell) });
             Arc::clone(cell)
         });
         let worker = Pid { shared: cell };
         self.queue.send_token(self.index, &worker, Wakeup::Pool);
-        worker.shared.watch(cx.node().next_number(), Box::new(move |exit| self.exited(exit)));
+        let cell = Arc::clone(&worker.shared);
+        cell.watch(cx.node().next_number(), Box::new(move |exit| self.worker_exited(&worker, exit)));
+    }
+
+    fn supervision(&self, cx: &Context<Manager<P>>) -> Supervision {
+        let managed = &self.queue.managed;
+        Supervision {
+            supervisor: cx.shared().transitions().and_then(|transitions| transitions.lineage()),
+            start_timeout: managed.settings.start_timeout,
+            shutdown_timeout: managed.settings.shutdown_timeout(),
+            stop_progress: managed.settings.shutdown.is_none().then(|| Arc::clone(&managed.stop_progress)),
+            queue: Some(Arc::downgrade(&self.queue) as _),
+            threads: managed.settings.threads.clone(),
+        }
+    }
+
+    fn worker_exited(self, worker: &Pid<P>, mut exit: Exit) {
+        let managed = Arc::clone(&self.queue.managed);
+        let stage = worker.shared.lifecycle.stage();
+        let is_keyed = managed.settings.lifetime != Lifetime::Permanent;
+        if let Some(cause) = unclean_exit(stage, &exit).filter(|_| is_keyed) {
+            managed.node.managers().count_unclean_exit();
+            if let Err(panic) = panic::catch(|| self.queue.factory.exited_uncleanly(&cause)) {
+                error!(panic = panic.text(), "the hook for unclean exits panicked");
+            }
+        }
+        let has_timed_out = worker.shared.transitions().is_some_and(|it| it.has_start_timed_out());
+        if let Some(timeout) = managed.settings.start_timeout.filter(|_| has_timed_out) {
+            exit = Exit::Failed(format!("the start took longer than {timeout:?}").into());
+        }
+        let mut state = managed.state.lock();
+        state.workers -= 1;
+        state.progress_at = managed.node.now();
+        if managed.is_closed() && state.phase != Phase::Stopped && stage == Stage::Stopping {
+            state.failed_stops += 1;
+        }
+        drop(state);
+        self.exited(exit);
+        if managed.settings.workers_max.is_some() || managed.is_restarting() {
+            managed.notify(Manager::advance);
+        }
     }
 
     fn exited(mut self, exit: Exit) {
         let mut state = self.queue.state.lock();
         let has_taken_job = state.roster.remove(self.index);
+        self.queue.unlist(&mut state);
         let idle_check = state.idle_check.take();
         drop(state);
         if let Some(idle_check) = idle_check {
@@ -79,7 +122,8 @@ impl<P: Process> Slot<P> {
         }
         // The worker may have been woken for a message that it did not take.
         self.queue.wake_worker(Wakeup::Pool);
-        self.failed_starts = if has_taken_job { 0 } else { self.failed_starts + 1 };
+        self.failed_starts =
+            if has_taken_job || self.queue.managed.is_restarting() { 0 } else { self.failed_starts + 1 };
         if !self.needs_worker() {
             return;
         }

@@ -8,4 +8,5 @@ mod keyed;
 mod many;
 mod network;
 mod replay;
+mod saved_state;
 mod support;

@@ -5,10 +5,13 @@ mod handlers;
 #[expect(deprecated, reason = "`get_or_start` must keep working")]
 mod keyed;
 mod on_demand;
+mod saved_state;
 mod shutdown;
+mod slow_transitions;
 mod startup;
 mod tasks;
 mod timed_asks;
+mod verbs;
 mod with_tokio;
 
 use std::sync::{Arc, Mutex};

@@ -48,6 +48,10 @@ impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
         self.current().map_or_else(Consumers::default, |instance| Consumers::only(instance.pid().shared))
     }
 
+    fn note_awaited(&self) {
+        Slot::note_awaited(self);
+    }
+
     fn count_refusal(&self) {
         if let Some(instance) = self.current() {
             instance.mailbox().0.count_refusal();
@@ -57,6 +61,9 @@ impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
 
 impl<P: Process, H: Handle<P>> Sink<P> for Slot<P, H> {
     fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
+        if matches!(wakeup, Wakeup::Nearby) && self.keeps_mailbox() {
+            Slot::note_awaited(self);
+        }
         let accepted = match self.kept.get() {
             Some(kept) => kept.push(permit, wakeup, job),
             None => match self.current() {

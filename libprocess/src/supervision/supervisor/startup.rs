@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use super::{Entry, Supervisor};
 use crate::pid::AnyProcess;
+use crate::pid::lineage::Lineage;
+use crate::supervision::child::OnAwaited;
 use crate::supervision::plan::Key;
 use crate::{Context, Exit, FutureError};
 
@@ -41,6 +43,28 @@ impl Supervisor {
                 }
             });
         });
+    }
+
+    /// Returns the callback for when a start awaits this child.
+    pub(super) fn on_awaited(cx: &Context<Self>, key: Key) -> OnAwaited {
+        let own = cx.weak_pid();
+        Arc::new(move |waiter| {
+            if let Some(own) = own.upgrade() {
+                own.notify(move |supervisor, cx| supervisor.child_awaited(cx, key, &waiter));
+            }
+        })
+    }
+
+    /// Starts a child at once if its turn would come only after a start that waits for it.
+    fn child_awaited(&mut self, cx: &mut Context<Self>, key: Key, waiter: &Lineage) {
+        let waits = |starting| {
+            let instance = self.children.get(&starting).and_then(|entry| entry.instance.as_ref());
+            instance.is_some_and(|instance| waiter.includes(instance.identity()))
+        };
+        if self.plan.starting().any(waits) {
+            self.plan.start_early(key);
+            self.run(cx);
+        }
     }
 
     fn child_started(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {

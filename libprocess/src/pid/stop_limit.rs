@@ -1,0 +1,130 @@
+//! The shutdown timeout of a supervised actor.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use libprocess_stout::Time;
+use parking_lot::Mutex;
+use tracing::warn;
+
+use super::{AnyProcess, Shared, Stage, StopProgress};
+use crate::Timer;
+
+/// The time that one message of a drain may take if the shutdown timeout is zero.
+const DRAIN_STALL_DEFAULT: Duration = Duration::from_secs(5);
+
+/// Terminates an actor that takes too long to stop.
+pub(crate) struct StopLimit {
+    timeout: Duration,
+    actor: Weak<dyn AnyProcess>,
+    /// Present if other stops extend the timeout.
+    progress: Option<Arc<StopProgress>>,
+    state: Mutex<State>,
+}
+
+enum State {
+    Running,
+    /// The actor handles the messages before a request to stop. The timeout applies to each of them.
+    Draining(Timer),
+    Stopping {
+        began: Time,
+        deadline: Timer,
+    },
+    Ended,
+}
+
+impl StopLimit {
+    pub(crate) fn new(
+        actor: Weak<dyn AnyProcess>,
+        timeout: Duration,
+        progress: Option<Arc<StopProgress>>,
+    ) -> Arc<Self> {
+        Arc::new(Self { timeout, actor, progress, state: Mutex::new(State::Running) })
+    }
+
+    pub(super) fn begin_drain(self: &Arc<Self>) {
+        let Some(actor) = self.actor.upgrade() else { return };
+        let mut state = self.state.lock();
+        if matches!(*state, State::Running) {
+            *state = State::Draining(self.watch_drain(&*actor));
+        }
+    }
+
+    fn watch_drain(self: &Arc<Self>, actor: &dyn AnyProcess) -> Timer {
+        let (this, handled) = (Arc::clone(self), actor.handled());
+        let wait = if self.timeout.is_zero() { DRAIN_STALL_DEFAULT } else { self.timeout };
+        actor.shared().node.clock().after(wait, move || this.check_drain(handled))
+    }
+
+    fn check_drain(self: &Arc<Self>, handled: u64) {
+        let Some(actor) = self.actor.upgrade() else { return };
+        let mut state = self.state.lock();
+        let State::Draining(check) = &mut *state else { return };
+        if actor.handled() > handled {
+            *check = self.watch_drain(&*actor);
+        } else {
+            drop(state);
+            self.terminate_late(actor);
+        }
+    }
+
+    /// Starts the timeout, unless it is already running.
+    pub(super) fn begin_stop(self: &Arc<Self>) {
+        let Some(actor) = self.actor.upgrade() else { return };
+        let mut state = self.state.lock();
+        match &*state {
+            State::Running => {}
+            State::Draining(check) => _ = check.cancel(),
+            State::Stopping { .. } | State::Ended => return,
+        }
+        if self.timeout.is_zero() {
+            *state = State::Ended;
+            drop(state);
+            return actor.terminate();
+        }
+        let deadline = self.check_stop_after(self.timeout, actor.shared());
+        *state = State::Stopping { began: actor.shared().node.now(), deadline };
+    }
+
+    fn check_stop_after(self: &Arc<Self>, wait: Duration, actor: &Shared) -> Timer {
+        let this = Arc::clone(self);
+        actor.node.clock().after(wait, move || this.check_stop())
+    }
+
+    fn check_stop(self: &Arc<Self>) {
+        let Some(actor) = self.actor.upgrade() else { return };
+        let mut state = self.state.lock();
+        let State::Stopping { began, deadline } = &mut *state else { return };
+        let stalled = self.progress.as_ref().map(|it| actor.shared().node.now() - it.latest_for(*began));
+        match stalled.filter(|stalled| *stalled < self.timeout) {
+            Some(stalled) => *deadline = self.check_stop_after(self.timeout - stalled, actor.shared()),
+            None => {
+                drop(state);
+                self.terminate_late(actor);
+            }
+        }
+    }
+
+    fn terminate_late(&self, actor: Arc<dyn AnyProcess>) {
+        let (pid, key, timeout) = (actor.shared().upid(), actor.shared().key(), self.timeout);
+        warn!(%pid, key, ?timeout, "terminating a process that exceeded its shutdown timeout");
+        actor.shared().node.note_abandoned_work();
+        actor.terminate();
+    }
+
+    pub(super) fn note_exit(&self, actor: &Shared) {
+        let before = std::mem::replace(&mut *self.state.lock(), State::Ended);
+        match before {
+            State::Running | State::Ended => {}
+            State::Draining(check) => _ = check.cancel(),
+            State::Stopping { began, deadline } => {
+                deadline.cancel();
+                if let Some(progress) =
+                    self.progress.as_ref().filter(|_| actor.lifecycle.stage() == Stage::Stopped)
+                {
+                    progress.record(began, actor.node.now(), self.timeout);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! The state that a manager shares with its queues and their handles.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
+
+use libprocess_stout::Time;
+use parking_lot::{Mutex, RwLock};
+
+use super::manager::Manager;
+use super::registry::AnyManaged;
+use super::{Lifetime, Settings, WorkQueue};
+use crate::bounded::Sink;
+use crate::pid::{ProcessCell, StopProgress};
+use crate::runtime::Wakeup;
+use crate::supervision::{ChildSpec, Restart, Shutdown};
+use crate::{Address, Context, Failure, Future, Node, Process, Promise, WeakPid};
+
+/// It outlives the instances of a supervised manager.
+pub(crate) struct Managed<P> {
+    pub(super) node: Node,
+    pub(super) settings: Settings,
+    pub(super) stop_progress: Arc<StopProgress>,
+    mailbox: RwLock<Option<Arc<dyn Sink<Manager<P>>>>>,
+    /// Whether new messages are rejected.
+    pub(super) is_closed: AtomicBool,
+    /// Whether the phase is [`Phase::Restarting`].
+    pub(super) is_restarting: AtomicBool,
+    pub(super) state: Mutex<State<P>>,
+}
+
+pub(super) struct State<P> {
+    pub(super) phase: Phase,
+    pub(super) instance: Option<WeakPid<Manager<P>>>,
+    is_supervised: bool,
+    /// The queue of each reserved slot, in the order of their registration.
+    pub(super) queues: BTreeMap<u64, Arc<WorkQueue<P>>>,
+    /// The counter for the keys of `queues` and `idle`.
+    numbers: u64,
+    /// The number of workers that exist.
+    pub(super) workers: usize,
+    /// If their number is limited, the queues whose worker is idle, least recently used first.
+    pub(super) idle: BTreeMap<u64, Weak<WorkQueue<P>>>,
+    /// Whether the manager waits for a worker to become idle.
+    pub(super) needs_idle: bool,
+    /// When a worker last took a message or exited during a shutdown.
+    pub(super) progress_at: Time,
+    /// The number of stops that have failed or were cut off during the shutdown.
+    pub(super) failed_stops: usize,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Phase {
+    Running,
+    /// The workers stop, and the messages wait for the next instance of the manager.
+    Restarting,
+    /// The workers handle the remaining messages and stop.
+    Draining,
+    /// No more workers are started.
+    Stopped,
+}
+
+/// Keeps a manager from finishing its shutdown.
+pub(super) struct Registration<P: Process> {
+    managed: Arc<Managed<P>>,
+    number: u64,
+}
+
+impl<P: Process> Managed<P> {
+    pub(crate) fn new(node: &Node, settings: Settings) -> Arc<Self> {
+        let state = State {
+            phase: Phase::Running,
+            instance: None,
+            is_supervised: false,
+            queues: BTreeMap::new(),
+            numbers: 0,
+            workers: 0,
+            idle: BTreeMap::new(),
+            needs_idle: false,
+            progress_at: Time::EPOCH,
+            failed_stops: 0,
+        };
+        let managed = Arc::new(Self {
+            node: node.clone(),
+            settings,
+            stop_progress: Arc::default(),
+            mailbox: RwLock::new(None),
+            is_closed: AtomicBool::new(false),
+            is_restarting: AtomicBool::new(false),
+            state: Mutex::new(state),
+        });
+        node.managers().add(node, Arc::downgrade(&managed) as _);
+        managed
+    }
+
+    /// Spawns the manager on its own. It starts the workers of `permanent` at once.
+    pub(crate) fn spawn(self: &Arc<Self>, permanent: Option<Arc<WorkQueue<P>>>) {
+        // The manager must know its mailbox before it runs.
+        let set_mailbox = |cell: &ProcessCell<Manager<P>>| {
+            let _replaced = self.mailbox.write().replace(Arc::clone(cell) as _);
+            Arc::clone(cell)
+        };
+        self.node.spawn_generated(Manager::new(Arc::clone(self), permanent), set_mailbox);
+    }
+
+    /// Like [`Managed::spawn`], for a supervised manager.
+    pub(crate) fn child_spec(
+        self: &Arc<Self>,
+        name: &str,
+        permanent: Option<Arc<WorkQueue<P>>>,
+    ) -> ChildSpec<Manager<P>> {
+        let managed = Arc::clone(self);
+        let create = move || Manager::new(Arc::clone(&managed), permanent.clone());
+        let spec = ChildSpec::new(name, create).unnamed().keep_mailbox();
+        *self.mailbox.write() = Some(spec.handle().mailbox().0);
+        self.state.lock().is_supervised = true;
+        spec.restart(Restart::Transient).shutdown(Shutdown::Patient)
+    }
+
+    fn mailbox(&self) -> Option<Arc<dyn Sink<Manager<P>>>> {
+        self.mailbox.read().clone()
+    }
+
+    /// Sends a message that waits for the next instance of the manager if there is none.
+    pub(super) fn tell(&self, f: impl FnOnce(&mut Manager<P>, &mut Context<Manager<P>>) + Send + 'static) {
+        if let Some(mailbox) = self.mailbox() {
+            mailbox.push_job(None, Wakeup::Pool, Box::new(|body| f(&mut body.process, &mut body.cx)));
+        }
+    }
+
+    /// Sends a message that concerns only the current instance.
+    pub(super) fn notify(&self, f: impl FnOnce(&mut Manager<P>, &mut Context<Manager<P>>) + Send + 'static) {
+        let instance = self.state.lock().instance.as_ref().and_then(WeakPid::upgrade);
+        if let Some(instance) = instance {
+            instance.notify(f);
+        }
+    }
+
+    /// Lets a supervisor start the manager early if the start of another child waits for it.
+    pub(super) fn note_awaited(&self) {
+        if crate::pid::lineage::starting().is_some()
+            && let Some(mailbox) = self.mailbox()
+        {
+            mailbox.note_awaited();
+        }
+    }
+
+    pub(super) fn is_closed(&self) -> bool {
+        self.is_closed.load(Ordering::Acquire)
+    }
+
+    pub(super) fn is_restarting(&self) -> bool {
+        self.is_restarting.load(Ordering::Acquire)
+    }
+
+    /// Returns `true` if there will be no further instance of the manager.
+    pub(super) fn has_ended(&self) -> bool {
+        self.mailbox().is_none_or(|mailbox| mailbox.is_closed())
+    }
+
+    /// Registers a slot of `queue`. Returns `None` if there will be no manager to start its worker.
+    pub(super) fn register(self: &Arc<Self>, queue: &Arc<WorkQueue<P>>) -> Option<Registration<P>> {
+        let mut state = self.state.lock();
+        if state.phase == Phase::Stopped || self.has_ended() {
+            return None;
+        }
+        state.numbers += 1;
+        let number = state.numbers;
+        state.queues.insert(number, Arc::clone(queue));
+        Some(Registration { managed: Arc::clone(self), number })
+    }
+
+    /// Makes the idle worker of a queue a candidate for eviction, and returns its number.
+    pub(super) fn list_idle(&self, queue: Weak<WorkQueue<P>>) -> u64 {
+        let mut state = self.state.lock();
+        state.numbers += 1;
+        let number = state.numbers;
+        state.idle.insert(number, queue);
+        number
+    }
+
+    pub(super) fn unlist_idle(&self, number: u64) {
+        self.state.lock().idle.remove(&number);
+    }
+
+    /// Tells the manager that a worker has been listed as idle, if it waits for that.
+    pub(super) fn announce_idle(&self) {
+        if std::mem::take(&mut self.state.lock().needs_idle) {
+            self.notify(Manager::advance);
+        }
+    }
+
+    pub(super) fn note_progress(&self) {
+        self.state.lock().progress_at = self.node.now();
+    }
+
+    /// Sets the outcome of the start of a manager that has a permanent queue.
+    pub(super) fn finish_start(&self, outcome: Result<(), Failure>) {
+        if self.settings.lifetime == Lifetime::Permanent {
+            self.notify(|_, cx| cx.shared().track_transitions().finish_start(outcome));
+        }
+    }
+
+    /// Returns a future of that outcome.
+    pub(crate) fn started(&self) -> Future<()> {
+        let (promise, started) = Promise::pair();
+        self.tell(|_, cx| promise.associate(cx.shared().track_transitions().start_finished()));
+        self.note_awaited();
+        started
+    }
+
+    /// Returns a future that completes when the manager has shut down, and fails if a worker did not stop cleanly.
+    pub(crate) fn shutdown(self: &Arc<Self>) -> Future<()> {
+        self.is_closed.store(true, Ordering::Release);
+        let (promise, stopped) = Promise::pair();
+        self.tell(move |manager, cx| {
+            promise.associate(cx.pid().wait());
+            manager.shutdown(cx);
+        });
+        // The message is dropped if the manager has already exited.
+        let mut stopped = stopped.recover(|_| Future::ready(()));
+        if let Some(timeout) = self.settings.shutdown_timeout() {
+            let this = Arc::clone(self);
+            // A supervised manager may not have started, and then does not enforce the timeout.
+            stopped = stopped.after(self.node.clock(), timeout, move |stopped| {
+                let is_draining = matches!(this.state.lock().phase, Phase::Draining | Phase::Stopped);
+                if is_draining { stopped } else { Future::ready(()) }
+            });
+        }
+        let this = Arc::clone(self);
+        stopped.and_then(move |()| match this.state.lock().failed_stops {
+            0 => Future::ready(()),
+            count => {
+                Future::failed(format!("the stop of {count} '{}' actors failed or timed out", P::ID_PREFIX))
+            }
+        })
+    }
+
+    pub(super) fn queues(&self) -> Vec<Arc<WorkQueue<P>>> {
+        let mut queues: Vec<_> = self.state.lock().queues.values().cloned().collect();
+        queues.dedup_by(|one, other| Arc::ptr_eq(one, other));
+        queues
+    }
+}
+
+impl<P: Process> AnyManaged for Managed<P> {
+    fn is_keyed(&self) -> bool {
+        self.settings.lifetime != Lifetime::Permanent
+    }
+
+    fn active(&self) -> usize {
+        let state = self.state.lock();
+        state.queues.len().min(self.settings.workers_max.unwrap_or(usize::MAX))
+    }
+
+    fn queued(&self) -> usize {
+        self.queues().iter().map(|queue| queue.len()).sum()
+    }
+
+    fn stop_unless_supervised(self: Arc<Self>) -> Future<()> {
+        let is_supervised = self.state.lock().is_supervised;
+        if is_supervised || self.has_ended() { Future::ready(()) } else { self.shutdown() }
+    }
+}
+
+impl<P: Process> Drop for Registration<P> {
+    fn drop(&mut self) {
+        let mut state = self.managed.state.lock();
+        let _queue = state.queues.remove(&self.number);
+        let is_drained = state.phase == Phase::Draining && state.queues.is_empty();
+        drop(state);
+        if is_drained {
+            self.managed.notify(Manager::advance);
+        }
+    }
+}
