@@ -9,6 +9,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tracing::debug;
 
+use crate::keepalive::Keepalive;
 use crate::readiness::Readiness;
 use crate::target::Target;
 use crate::tls::TlsConnector;
@@ -27,6 +28,8 @@ pub(crate) struct Connector {
     pub(crate) target: Target,
     pub(crate) tls: Option<TlsConnector>,
     pub(crate) readiness: Readiness,
+    pub(crate) nodelay: bool,
+    pub(crate) keepalive: Option<Keepalive>,
 }
 
 impl Connector {
@@ -66,7 +69,10 @@ impl Connector {
                 let stream =
                     stream.map_err(|error| format!("failed to connect to {host}:{port}: {error}"))?;
                 // The socket still works if the option cannot be set.
-                let _ = stream.set_nodelay(true);
+                let _ = stream.set_nodelay(self.nodelay);
+                if let Some(keepalive) = self.keepalive {
+                    keepalive.apply(&stream);
+                }
                 let Some(tls) = &self.tls else { return Ok(Box::pin(stream)) };
                 let secured = tls.connect(host, stream).await;
                 secured.map_err(|reason| format!("TLS handshake with {host}:{port} failed: {reason}"))

@@ -22,6 +22,7 @@ pub struct CallInterceptor {
     pub(crate) interceptors: Arc<[Intercept]>,
     pub(crate) metadata: MetadataMap,
     pub(crate) deadline: Option<Duration>,
+    pub(crate) is_in_memory: bool,
 }
 
 impl std::fmt::Debug for CallInterceptor {
@@ -58,6 +59,9 @@ impl Interceptor for CallInterceptor {
         }
         for intercept in self.interceptors.iter() {
             intercept(request.metadata_mut())?;
+        }
+        if self.is_in_memory {
+            crate::in_memory::hide_timeout(request.metadata_mut());
         }
         Ok(request)
     }

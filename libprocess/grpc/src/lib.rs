@@ -32,7 +32,8 @@
 //! # }
 //! ```
 //!
-//! To use a tonic-generated client, pass it the transport provided by [`Runtime::run`].
+//! To use a tonic-generated client, pass it the transport provided by [`Runtime::run`] or
+//! [`Runtime::run_streaming`]. The [guide] shows that, and where each of tonic's settings goes.
 //!
 //! With [`cancel_on_drop`](libprocess::Future::cancel_on_drop), as above, a timeout or `select!` that drops the
 //! future cancels the call.
@@ -48,8 +49,12 @@ mod channel;
 mod codec;
 mod connector;
 mod error;
+pub mod guide;
 mod handler;
+mod in_memory;
+mod incoming;
 mod interceptor;
+mod keepalive;
 mod options;
 #[cfg_attr(unix, path = "os/unix.rs")]
 #[cfg_attr(windows, path = "os/windows.rs")]
@@ -58,6 +63,7 @@ mod readiness;
 mod routes;
 mod runtime;
 mod server;
+mod streaming;
 mod target;
 mod tls;
 mod transport_error;
@@ -68,7 +74,9 @@ pub use error::{ChannelError, ServerError};
 pub use handler::{ask, ask_async, ask_bounded, ask_future};
 pub use interceptor::{CallInterceptor, Transport};
 pub use options::CallOptions;
+pub use routes::{ServiceResponse, Services};
 pub use runtime::{CallResult, Runtime};
 pub use server::{Server, ServerBuilder};
+pub use streaming::StreamingTransport;
 pub use tls::Tls;
 pub use tonic::{Code, Status, Streaming, metadata::MetadataMap};

@@ -20,6 +20,7 @@ use crate::channel::Channel;
 use crate::codec::{BytesCodec, decode};
 use crate::interceptor::Transport;
 use crate::options::CallOptions;
+use crate::streaming::StreamingTransport;
 use crate::transport_error::classify;
 
 /// A gRPC client runtime that makes calls for a node's actors and tracks the calls in flight. Clones share
@@ -91,8 +92,10 @@ impl Runtime {
         request: Vec<u8>,
         options: CallOptions,
     ) -> Future<CallResult<Bytes>> {
+        let limit = options.response_bytes_max;
         self.run(channel, options, move |transport| async move {
-            let mut grpc = ready(transport).await?;
+            let mut grpc = Grpc::new(transport).max_decoding_message_size(limit);
+            grpc.ready().await.map_err(closed)?;
             Ok(grpc.unary(Request::new(request), path_of(path)?, BytesCodec).await?.into_inner())
         })
     }
@@ -109,9 +112,10 @@ impl Runtime {
         Req: Message + 'static,
         Res: Message + Default + 'static,
     {
-        // The deadline is not sent, because the server would apply it to the whole stream.
-        self.run_with(channel, options, false, move |transport| async move {
-            let mut grpc = ready(transport).await?;
+        let limit = options.response_bytes_max;
+        self.run_streaming(channel, options, move |transport| async move {
+            let mut grpc = Grpc::new(transport).max_decoding_message_size(limit);
+            grpc.ready().await.map_err(closed)?;
             let codec = ProstCodec::<Req, Res>::default();
             let response = grpc.server_streaming(Request::new(request), path_of(path)?, codec).await?;
             Ok(response.into_inner())
@@ -161,10 +165,37 @@ impl Runtime {
         self.run_with(channel, options, true, f)
     }
 
-    fn run_with<T, F>(
+    /// Like [`Runtime::run`], for a call whose stream outlasts `f`. The deadline applies only to `f`, and is not sent,
+    /// because the server would apply it to the whole stream. A stream whose connection breaks ends with `UNAVAILABLE`.
+    ///
+    /// ```
+    /// # use libprocess::Future;
+    /// # use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime, Streaming};
+    /// use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse, health_client::HealthClient};
+    ///
+    /// fn watch(runtime: &Runtime, channel: &Channel) -> Future<CallResult<Streaming<HealthCheckResponse>>> {
+    ///     runtime.run_streaming(channel, CallOptions::default(), |transport| async move {
+    ///         Ok(HealthClient::new(transport).watch(HealthCheckRequest::default()).await?.into_inner())
+    ///     })
+    /// }
+    /// ```
+    pub fn run_streaming<T, F>(
         &self,
         channel: &Channel,
         options: CallOptions,
+        f: impl FnOnce(StreamingTransport) -> F + Send + 'static,
+    ) -> Future<CallResult<T>>
+    where
+        T: Send + 'static,
+        F: StdFuture<Output = CallResult<T>> + Send + 'static,
+    {
+        self.run_with(channel, options, false, |transport| f(StreamingTransport(transport)))
+    }
+
+    fn run_with<T, F>(
+        &self,
+        channel: &Channel,
+        mut options: CallOptions,
         send_deadline: bool,
         f: impl FnOnce(Transport) -> F + Send + 'static,
     ) -> Future<CallResult<T>>
@@ -181,12 +212,13 @@ impl Runtime {
         let cancel = Arc::clone(&cancelled);
         promise.on_discard(move || cancel.notify_one());
         let (channel, clock) = (channel.clone(), self.node.clock().clone());
+        options.add_trace_context();
         self.node.run_io(async move {
-            let CallOptions { deadline, wait_for_ready, metadata } = options;
-            let sent = CallOptions { deadline: deadline.filter(|_| send_deadline), wait_for_ready, metadata };
+            let CallOptions { deadline, wait_for_ready, .. } = options;
+            options.deadline = deadline.filter(|_| send_deadline);
             // A tonic call future is several kilobytes. Box it so that each enclosing future does not store
             // and copy it.
-            let call = Box::pin(f(channel.transport(sent)));
+            let call = Box::pin(f(channel.transport(options)));
             let late = async {
                 match deadline {
                     Some(deadline) => clock.timeout(deadline, pending::<()>()).await,
@@ -271,10 +303,8 @@ impl fmt::Debug for Runtime {
     }
 }
 
-async fn ready(transport: Transport) -> CallResult<Grpc<Transport>> {
-    let mut grpc = Grpc::new(transport);
-    grpc.ready().await.map_err(|error| Status::unavailable(format!("the channel is closed: {error}")))?;
-    Ok(grpc)
+fn closed(error: tonic::transport::Error) -> Status {
+    Status::unavailable(format!("the channel is closed: {error}"))
 }
 
 fn path_of(path: &'static str) -> CallResult<PathAndQuery> {

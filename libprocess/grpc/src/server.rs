@@ -1,5 +1,7 @@
 //! The gRPC server.
 
+mod connection;
+
 use std::convert::Infallible;
 use std::fmt;
 use std::io;
@@ -9,18 +11,24 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use libprocess::Node;
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::{ReceiverStream, TcpListenerStream};
 use tokio_stream::{Stream, StreamExt};
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::server::NamedService;
-use tonic::transport::server::{Connected, TcpConnectInfo};
+use tonic::transport::server::Connected;
+use tower::{Layer, ServiceExt};
 use tracing::{debug, warn};
 
+use self::connection::TcpConnection;
+use crate::Channel;
 use crate::error::ServerError;
-use crate::routes::{Route, Routes};
+use crate::incoming::Incoming;
+use crate::keepalive::{self, Keepalive};
+use crate::routes::sealed::IntoResponse;
+use crate::routes::{BoxService, Route, Routes, ServiceResponse, Services};
 use crate::tls::{Tls, TlsAcceptor};
 
 /// The timeout for a client's TLS handshake.
@@ -35,21 +43,66 @@ const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// How long shutdown waits for calls in flight.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A server for tonic-generated services. It runs until [`shutdown`](Server::shutdown) is called or its tokio
-/// runtime shuts down.
+/// How long the calls that a shutdown has ended get to tell their clients.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A server for tonic-generated services. It runs until [`shutdown`](Server::shutdown) is called or its node
+/// shuts down. Calls that are still open then end with `UNAVAILABLE`.
 pub struct Server {
     address: Option<SocketAddr>,
     path: Option<PathBuf>,
     stop: watch::Sender<bool>,
+    serving: Serving,
+}
+
+struct Serving {
+    /// Ends the calls in flight.
+    close: watch::Sender<bool>,
+    /// Loses its sender when all connections have closed.
     served: watch::Receiver<()>,
 }
 
+/// Ends the calls in flight when the server's task is dropped.
+struct CloseOnDrop(watch::Sender<bool>);
+
+impl Drop for CloseOnDrop {
+    fn drop(&mut self) {
+        self.0.send_replace(true);
+    }
+}
+
+type BoxLayer = Box<dyn FnOnce(Services) -> BoxService + Send + Sync>;
+
 /// A builder for a [`Server`].
-#[derive(Debug, Default)]
 #[must_use = "the server does not start until `bind` or `bind_unix` is called"]
 pub struct ServerBuilder {
     routes: Routes,
     tls: Option<Tls>,
+    /// Outermost first.
+    layers: Vec<BoxLayer>,
+    transport: tonic::transport::Server,
+    tcp_keepalive: Option<Duration>,
+}
+
+impl Default for ServerBuilder {
+    fn default() -> Self {
+        Self {
+            routes: Routes::default(),
+            tls: None,
+            layers: Vec::new(),
+            transport: tonic::transport::Server::builder(),
+            tcp_keepalive: Some(keepalive::IDLE),
+        }
+    }
+}
+
+impl fmt::Debug for ServerBuilder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ServerBuilder")
+            .field("routes", &self.routes)
+            .field("tls", &self.tls)
+            .finish_non_exhaustive()
+    }
 }
 
 impl Server {
@@ -64,16 +117,21 @@ impl Server {
         self.address
     }
 
-    /// Shuts down gracefully: stops accepting calls, waits up to five seconds for calls in flight, and
+    /// Shuts down gracefully: stops accepting calls, waits up to five seconds for calls in flight, ends the rest, and
     /// removes the Unix socket, if any.
-    pub async fn shutdown(mut self) {
+    pub async fn shutdown(self) {
+        self.shutdown_within(SHUTDOWN_TIMEOUT).await;
+    }
+
+    /// Like [`Server::shutdown`], with another time for the calls in flight.
+    pub async fn shutdown_within(mut self, timeout: Duration) {
         let _ = self.stop.send(true);
-        let ended = async { while self.served.changed().await.is_ok() {} };
-        if tokio::time::timeout(SHUTDOWN_TIMEOUT, ended).await.is_err() {
-            warn!(
-                "gRPC server shutdown timed out after {} seconds; abandoning calls in flight",
-                SHUTDOWN_TIMEOUT.as_secs()
-            );
+        let Serving { close, served } = &mut self.serving;
+        if tokio::time::timeout(timeout, served.changed()).await.is_err() {
+            warn!(?timeout, "gRPC server shutdown timed out; ending the calls in flight");
+            close.send_replace(true);
+            // A client that does not read keeps its connection.
+            let _ = tokio::time::timeout(CLOSE_TIMEOUT, served.changed()).await;
         }
         if let Some(path) = &self.path {
             remove_socket(path);
@@ -91,10 +149,11 @@ impl fmt::Debug for Server {
 }
 
 impl ServerBuilder {
-    /// Adds a tonic-generated service, such as `EchoServer::new(echo)`.
+    /// Adds a tonic-generated service, such as `EchoServer::new(echo)` or `EchoServer::with_interceptor(echo, f)`.
+    /// Set its size limits and compression with its own methods.
     pub fn add_service<S>(mut self, service: S) -> Self
     where
-        S: Service<http::Request<Body>, Response = http::Response<Body>, Error = Infallible>
+        S: Service<http::Request<Body>, Response: ServiceResponse, Error = Infallible>
             + NamedService
             + Clone
             + Send
@@ -102,8 +161,61 @@ impl ServerBuilder {
             + 'static,
         S::Future: Send + 'static,
     {
-        self.routes.insert(S::NAME, Route::new(service));
+        self.routes.insert(S::NAME, Route::new(service.map_response(IntoResponse::into_response)));
         self
+    }
+
+    /// Wraps all services in a tower layer, such as `tonic::service::InterceptorLayer`. The first layer is the
+    /// outermost. An error of a layer that is a [`Status`](tonic::Status) goes to the client.
+    pub fn layer<L>(mut self, layer: L) -> Self
+    where
+        L: Layer<Services> + Send + Sync + 'static,
+        L::Service: Service<http::Request<Body>, Response: ServiceResponse> + Clone + Send + Sync + 'static,
+        <L::Service as Service<http::Request<Body>>>::Error: Into<tower::BoxError> + 'static,
+        <L::Service as Service<http::Request<Body>>>::Future: Send + 'static,
+    {
+        self.layers.push(Box::new(move |services| {
+            BoxService::new(
+                layer.layer(services).map_response(IntoResponse::into_response).map_err(Into::into),
+            )
+        }));
+        self
+    }
+
+    /// Changes the settings of tonic's server, such as timeouts, concurrency limits, window sizes and HTTP/2 pings. Its
+    /// `tcp_` and TLS settings do not apply, because this crate accepts the connections: use
+    /// [`tcp_keepalive`](Self::tcp_keepalive) and [`tls`](Self::tls).
+    ///
+    /// ```
+    /// # use std::time::Duration;
+    /// let server = libprocess_grpc::Server::builder()
+    ///     .configure(|server| server.http2_keepalive_interval(Some(Duration::from_secs(60))));
+    /// ```
+    pub fn configure(mut self, f: impl FnOnce(tonic::transport::Server) -> tonic::transport::Server) -> Self {
+        self.transport = f(self.transport);
+        self
+    }
+
+    /// Sets how long a connection is idle before TCP keepalive probes it, or turns that off. By default that is 30
+    /// seconds, and the connection closes after 30 more without an answer.
+    pub fn tcp_keepalive(mut self, idle: Option<Duration>) -> Self {
+        self.tcp_keepalive = idle;
+        self
+    }
+
+    /// Serves the services without a socket, and returns a channel to them. All tasks of both sides run on `node` and
+    /// end with it, so this also works in a simulation, as a stand-in for a real server. Layers apply, but
+    /// [`configure`](Self::configure) and TLS do not.
+    #[must_use]
+    #[doc(alias("mock", "stub", "stand-in"))]
+    pub fn in_memory(mut self, node: &Node) -> Channel {
+        Channel::in_memory(crate::in_memory::channel(node, self.service(node, None)))
+    }
+
+    fn service(&mut self, node: &Node, closed: Option<watch::Receiver<bool>>) -> Incoming {
+        let routes = BoxService::new(std::mem::take(&mut self.routes).map_err(Into::into));
+        let service = self.layers.drain(..).rev().fold(routes, |inner, layer| layer(Services(inner)));
+        Incoming { service, clock: node.clock().clone(), closed }
     }
 
     /// Adds the gRPC health checking service, which reports the server as a whole as serving while it is
@@ -138,11 +250,12 @@ impl ServerBuilder {
         node: &Node,
     ) -> Result<Server, ServerError> {
         let (stop, stopped) = watch::channel(false);
-        let incoming: Pin<Box<dyn Stream<Item = io::Result<TcpConnection>> + Send>> = match self.tls {
+        let keepalive = self.tcp_keepalive.map(|idle| Keepalive::new(idle, None, None));
+        let incoming: Pin<Box<dyn Stream<Item = io::Result<TcpConnection>> + Send>> = match &self.tls {
             None => {
-                let incoming = TcpListenerStream::new(listener).map(|stream| {
+                let incoming = TcpListenerStream::new(listener).map(move |stream| {
                     let stream = stream?;
-                    let _ = stream.set_nodelay(true);
+                    set_options(&stream, keepalive);
                     Ok(TcpConnection { info: stream.connect_info(), stream: Box::pin(stream) })
                 });
                 Box::pin(incoming)
@@ -150,12 +263,12 @@ impl ServerBuilder {
             Some(tls) => {
                 let acceptor = tls.acceptor().map_err(ServerError::Tls)?;
                 let (connections, incoming) = mpsc::channel(HANDSHAKES_MAX);
-                node.run(accept(listener, acceptor, connections, stopped.clone()));
+                node.run(accept(listener, keepalive, acceptor, connections, stopped.clone()));
                 Box::pin(ReceiverStream::new(incoming))
             }
         };
-        let served = serve(node, self.routes, incoming, stopped);
-        Ok(Server { address: Some(address), path: None, stop, served })
+        let serving = serve(node, self, incoming, stopped);
+        Ok(Server { address: Some(address), path: None, stop, serving })
     }
 
     /// Starts the server on a Unix socket, replacing a stale socket left by an earlier server.
@@ -175,32 +288,45 @@ impl ServerBuilder {
         }
         let incoming = crate::os::listen(&path).map_err(bind_error)?;
         let (stop, stopped) = watch::channel(false);
-        let served = serve(node, self.routes, incoming, stopped);
-        Ok(Server { address: None, path: Some(path), stop, served })
+        let serving = serve(node, self, incoming, stopped);
+        Ok(Server { address: None, path: Some(path), stop, serving })
     }
 }
 
 fn serve<I, C>(
     node: &Node,
-    routes: Routes,
+    mut builder: ServerBuilder,
     incoming: I,
     stopped: watch::Receiver<bool>,
-) -> watch::Receiver<()>
+) -> Serving
 where
     I: Stream<Item = io::Result<C>> + Send + 'static,
     C: tokio::io::AsyncRead + tokio::io::AsyncWrite + Connected + Unpin + Send + 'static,
 {
     let (serving, served) = watch::channel(());
+    let (close, closed) = watch::channel(false);
+    let service = builder.service(node, Some(closed));
+    let close_on_drop = CloseOnDrop(close.clone());
     node.run(async move {
+        let _close_on_drop = close_on_drop;
         // tonic retries immediately, which would spin a worker thread for as long as the error persists.
         let incoming = incoming.then(pause_after_error);
-        let server = tonic::transport::Server::builder();
-        if let Err(error) = server.serve_with_incoming_shutdown(routes, incoming, stop(stopped)).await {
+        if let Err(error) =
+            builder.transport.serve_with_incoming_shutdown(service, incoming, stop(stopped)).await
+        {
             warn!(%error, "gRPC server failed");
         }
         drop(serving);
     });
-    served
+    Serving { close, served }
+}
+
+/// The connection still works if an option cannot be set.
+fn set_options(stream: &TcpStream, keepalive: Option<Keepalive>) {
+    let _ = stream.set_nodelay(true);
+    if let Some(keepalive) = keepalive {
+        keepalive.apply(stream);
+    }
 }
 
 /// Waits until shutdown is requested.
@@ -222,6 +348,7 @@ async fn pause_after_error<C>(accepted: io::Result<C>) -> io::Result<C> {
 /// Accepts connections and forwards those that complete the TLS handshake.
 async fn accept(
     listener: TcpListener,
+    keepalive: Option<Keepalive>,
     acceptor: TlsAcceptor,
     connections: mpsc::Sender<io::Result<TcpConnection>>,
     stopped: watch::Receiver<bool>,
@@ -237,7 +364,7 @@ async fn accept(
         let Ok((stream, _)) = pause_after_error(accepted).await else { continue };
         let (acceptor, connections) = (acceptor.clone(), connections.clone());
         handshakes.spawn(async move {
-            let _ = stream.set_nodelay(true);
+            set_options(&stream, keepalive);
             let info = stream.connect_info();
             match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(stream)).await {
                 Ok(Ok(stream)) => drop(connections.send(Ok(TcpConnection { info, stream })).await),
@@ -245,66 +372,6 @@ async fn accept(
                 Err(_) => debug!("TLS handshake timed out"),
             }
         });
-    }
-}
-
-/// A TCP connection with or without TLS: one type, so that tonic's server is compiled once for both.
-struct TcpConnection {
-    stream: crate::connector::Stream,
-    info: TcpConnectInfo,
-}
-
-impl Connected for TcpConnection {
-    type ConnectInfo = TcpConnectInfo;
-
-    fn connect_info(&self) -> Self::ConnectInfo {
-        self.info.clone()
-    }
-}
-
-impl tokio::io::AsyncRead for TcpConnection {
-    fn poll_read(
-        mut self: Pin<&mut Self>,
-        cx: &mut std::task::Context<'_>,
-        buf: &mut tokio::io::ReadBuf<'_>,
-    ) -> std::task::Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_read(cx, buf)
-    }
-}
-
-impl tokio::io::AsyncWrite for TcpConnection {
-    fn poll_write(
-        mut self: Pin<&mut Self>,
-        cx: &mut std::task::Context<'_>,
-        buf: &[u8],
-    ) -> std::task::Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write(cx, buf)
-    }
-
-    fn poll_write_vectored(
-        mut self: Pin<&mut Self>,
-        cx: &mut std::task::Context<'_>,
-        buffers: &[io::IoSlice<'_>],
-    ) -> std::task::Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write_vectored(cx, buffers)
-    }
-
-    fn is_write_vectored(&self) -> bool {
-        self.stream.is_write_vectored()
-    }
-
-    fn poll_flush(
-        mut self: Pin<&mut Self>,
-        cx: &mut std::task::Context<'_>,
-    ) -> std::task::Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_flush(cx)
-    }
-
-    fn poll_shutdown(
-        mut self: Pin<&mut Self>,
-        cx: &mut std::task::Context<'_>,
-    ) -> std::task::Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_shutdown(cx)
     }
 }
 
@@ -327,7 +394,7 @@ mod tests {
             Err::<TcpConnection, _>(io::Error::other("too many open files"))
         });
         let (_stop, stopped) = watch::channel(false);
-        serve(&node, Routes::default(), incoming, stopped);
+        serve(&node, Server::builder(), incoming, stopped);
         let (first, second) = (tried.recv().await.unwrap(), tried.recv().await.unwrap());
         assert!(second - first >= ACCEPT_RETRY_DELAY);
         node.shutdown().await;

@@ -1,0 +1,186 @@
+//! What a server does around each call: it passes on the deadline and the trace context, and ends the call when the
+//! server closes.
+
+use std::convert::Infallible;
+use std::future::{pending, poll_fn};
+use std::pin::Pin;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use bytes::Bytes;
+use http_body::{Frame, SizeHint};
+use libprocess::trace::TraceContext;
+use libprocess::{Clock, Time};
+use tokio::sync::watch;
+use tonic::Status;
+use tonic::body::Body;
+use tonic::codegen::http::{HeaderMap, Request, Response};
+use tower::{Service, ServiceExt};
+
+use crate::codec::BoxFuture;
+use crate::routes::BoxService;
+
+pub(crate) const TIMEOUT: &str = "grpc-timeout";
+pub(crate) const TRACEPARENT: &str = "traceparent";
+
+/// The frames of a unary response: its message and its trailers.
+const UNARY_FRAMES: u8 = 2;
+
+/// The extension of a request that has a deadline.
+#[derive(Clone)]
+pub(crate) struct Deadline {
+    clock: Clock,
+    received: Time,
+    timeout: Duration,
+}
+
+impl Deadline {
+    pub(crate) fn left(&self) -> Duration {
+        self.timeout.saturating_sub(self.clock.now() - self.received)
+    }
+}
+
+/// Parses the value of `grpc-timeout`, which is up to eight digits and a unit.
+fn parse_timeout(text: &str) -> Option<Duration> {
+    let (digits, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
+    let unit = match unit {
+        "H" => Duration::from_secs(3600),
+        "M" => Duration::from_secs(60),
+        "S" => Duration::from_secs(1),
+        "m" => Duration::from_millis(1),
+        "u" => Duration::from_micros(1),
+        "n" => Duration::from_nanos(1),
+        _ => return None,
+    };
+    unit.checked_mul(digits.parse().ok()?)
+}
+
+/// The outermost service of a server.
+#[derive(Clone)]
+pub(crate) struct Incoming {
+    pub(crate) service: BoxService,
+    pub(crate) clock: Clock,
+    /// Changes, or loses its sender, when the calls in flight must end.
+    pub(crate) closed: Option<watch::Receiver<bool>>,
+}
+
+impl Incoming {
+    pub(crate) fn respond(&self, mut request: Request<Body>) -> BoxFuture<Response<Body>> {
+        let header = |name: &str| request.headers().get(name)?.to_str().ok();
+        let context = header(TRACEPARENT).and_then(|text| text.parse::<TraceContext>().ok());
+        if let Some(timeout) = header(TIMEOUT).and_then(parse_timeout) {
+            let deadline = Deadline { clock: self.clock.clone(), received: self.clock.now(), timeout };
+            request.extensions_mut().insert(deadline);
+        }
+        let mut call = self.service.clone().oneshot(request);
+        let mut closed = until_closed(self.closed.clone());
+        Box::pin(async move {
+            let response = poll_fn(|cx| {
+                let polled = match context {
+                    Some(context) => context.scope(|| Pin::new(&mut call).poll(cx)),
+                    None => Pin::new(&mut call).poll(cx),
+                };
+                match polled {
+                    Poll::Ready(response) => Poll::Ready(response.map_err(Status::from_error)),
+                    Poll::Pending => closed.as_mut().poll(cx).map(|()| Err(shut_down())),
+                }
+            });
+            match response.await {
+                Ok(response) => {
+                    response.map(|body| Body::new(Closing { body, closed: Some(closed), frames: 0 }))
+                }
+                Err(status) => status.into_http(),
+            }
+        })
+    }
+}
+
+impl Service<Request<Body>> for Incoming {
+    type Response = Response<Body>;
+    type Error = Infallible;
+    type Future = BoxFuture<Result<Response<Body>, Infallible>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request<Body>) -> Self::Future {
+        let response = self.respond(request);
+        Box::pin(async { Ok(response.await) })
+    }
+}
+
+fn until_closed(closed: Option<watch::Receiver<bool>>) -> BoxFuture<()> {
+    Box::pin(async {
+        match closed {
+            Some(mut closed) => drop(closed.wait_for(|closed| *closed).await),
+            None => pending().await,
+        }
+    })
+}
+
+fn shut_down() -> Status {
+    Status::unavailable("the server has shut down")
+}
+
+/// A response stream that ends with `UNAVAILABLE` when the server closes.
+struct Closing {
+    body: Body,
+    /// `None` after that.
+    closed: Option<BoxFuture<()>>,
+    frames: u8,
+}
+
+impl Closing {
+    fn poll_closed(&mut self, cx: &mut Context<'_>) -> Poll<Result<Frame<Bytes>, Status>> {
+        if self.closed.take_if(|closed| closed.as_mut().poll(cx).is_ready()).is_none() {
+            return Poll::Pending;
+        }
+        self.body = Body::empty();
+        let mut trailers = HeaderMap::new();
+        Poll::Ready(shut_down().add_header(&mut trailers).map(|()| Frame::trailers(trailers)))
+    }
+}
+
+impl http_body::Body for Closing {
+    type Data = Bytes;
+    type Error = Status;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
+        // A unary response that is ready is sent whole.
+        if self.frames == UNARY_FRAMES
+            && !self.body.is_end_stream()
+            && let Poll::Ready(end) = self.poll_closed(cx)
+        {
+            return Poll::Ready(Some(end));
+        }
+        let Poll::Ready(frame) = Pin::new(&mut self.body).poll_frame(cx) else {
+            return self.poll_closed(cx).map(Some);
+        };
+        self.frames = (self.frames + 1).min(UNARY_FRAMES);
+        Poll::Ready(frame)
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.size_hint()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn timeouts_have_every_unit_of_the_protocol() {
+        let nanos = ["2H", "2M", "2S", "2m", "2u", "2n"].map(|text| parse_timeout(text).unwrap().as_nanos());
+        assert_eq!(nanos, [7_200_000_000_000, 120_000_000_000, 2_000_000_000, 2_000_000, 2_000, 2]);
+        assert_eq!(["", "S", "2", "-1S", "2\u{e9}"].map(parse_timeout), [None; 5]);
+    }
+}
