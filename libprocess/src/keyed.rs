@@ -141,7 +141,7 @@ impl<K: Key, P: Process> Keyed<K, P> {
     /// Rejects new messages, and stops all actors after they have handled the queued ones. Deferred replies get half
     /// of the timeout. The future completes when they have stopped, or when the
     /// [shutdown timeout](KeyedBuilder::shutdown) has expired. It fails if an [`on_stop`](Process::on_stop) has failed,
-    /// or if the timeout has cut off an actor.
+    /// if an actor has failed meanwhile, or if the timeout has cut off an actor or a queued message.
     pub fn shutdown(&self) -> Future<()> {
         self.0.managed.shutdown()
     }
@@ -158,7 +158,8 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
     /// them.
     ///
     /// By default, both are cut off after five seconds without progress. The stop of an actor makes progress while
-    /// stops that began before it complete, so it can wait behind them for a store.
+    /// stops that began before it complete, so it can wait behind them for a store. Since concurrent stops may
+    /// take turns at a store, each of them adds five seconds, up to five minutes in all.
     pub fn shutdown(mut self, shutdown: Shutdown) -> Self {
         self.settings.shutdown = Some(shutdown);
         self
@@ -195,6 +196,8 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
 
     /// Sets a hook for each actor that has started and then exits without completing [`on_stop`](Process::on_stop), so
     /// that its unsaved state is lost. It runs before the successor starts, and must return quickly.
+    ///
+    /// With a hook, a handler that fails during [`Node::shutdown_gracefully`] also makes that return `false`.
     pub fn on_unclean_exit(mut self, hook: impl Fn(&K, &Exit) + Send + Sync + 'static) -> Self {
         self.on_unclean_exit = Some(Box::new(hook));
         self
@@ -257,6 +260,10 @@ impl<K: Key, P: Process> Factory<P> for KeyFactory<K, P> {
 
     fn create(&self) -> P {
         (self.keyed.create)(&self.key)
+    }
+
+    fn reports_unclean_exits(&self) -> bool {
+        self.keyed.on_unclean_exit.is_some()
     }
 
     fn exited_uncleanly(&self, exit: &Exit) {

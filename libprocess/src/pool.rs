@@ -80,7 +80,7 @@ impl<P: Process> Pool<P> {
     /// Rejects new messages, and stops the workers after they have handled the queued ones. Deferred replies get half
     /// of the timeout. The future completes when they have stopped, or when the
     /// [shutdown timeout](PoolBuilder::shutdown) has expired. It fails if an [`on_stop`](Process::on_stop) has failed
-    /// or was cut off.
+    /// or was cut off, or if the timeout drops a queued message other than an ask with a timeout, which reports that itself.
     pub fn shutdown(&self) -> Future<()> {
         self.managed.shutdown()
     }

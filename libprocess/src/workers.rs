@@ -84,4 +84,8 @@ pub(crate) trait Factory<P>: Send + Sync {
     fn create(&self) -> P;
     /// Called when a worker that had started has exited without completing `on_stop`.
     fn exited_uncleanly(&self, _exit: &Exit) {}
+    /// Returns whether the program treats every such exit as a loss of state.
+    fn reports_unclean_exits(&self) -> bool {
+        false
+    }
 }

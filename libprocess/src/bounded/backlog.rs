@@ -56,6 +56,11 @@ impl<P> Backlog<P> {
         }
     }
 
+    /// Returns whether a message is queued other than an ask with a timeout, which tells its caller if it never runs.
+    pub(crate) fn has_untracked(&self) -> bool {
+        self.entries.iter().any(|entry| entry.ticket.is_none())
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.entries.len()
     }

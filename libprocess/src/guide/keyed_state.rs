@@ -64,7 +64,8 @@
 //! Stops are [paced](crate::keyed#many-stops-at-once), so a slow store loses nothing when many keys go idle together.
 //! The changes since the last save are lost if a handler panics, if `on_stop` fails or stalls, or if the program is killed.
 //! While the program runs, each loss is passed to [`on_unclean_exit`](crate::keyed::KeyedBuilder::on_unclean_exit) and
-//! counted in a [metric](super::observability), and a shutdown in which it happens does not report success.
+//! counted in a [metric](super::observability), and a shutdown in which it happens does not report success. For a handler that
+//! fails, the node's shutdown reports this only if the hook is set.
 //!
 //! If a reply must mean that a change is durable, save it in an [async handler](super::messages#async-handlers) before
 //! you return.

@@ -1,5 +1,6 @@
 //! Graceful shutdown of a node.
 
+use std::collections::HashSet;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,6 +11,7 @@ use tokio::sync::watch;
 use tracing::warn;
 
 use super::{Node, sort};
+use crate::Upid;
 use crate::future::take_abandoned_reply;
 use crate::pid::AnyProcess;
 
@@ -37,7 +39,8 @@ impl Node {
     /// the node's clock first, or if work was abandoned:
     ///
     /// * An actor stopped without sending a reply that a caller was waiting for.
-    /// * A child exceeded its shutdown timeout, or an actor's `on_stop` failed.
+    /// * A child exceeded its shutdown timeout, an actor's `on_stop` failed, or a keyed actor with a
+    ///   [hook for unclean exits](crate::keyed::KeyedBuilder::on_unclean_exit) failed.
     /// * A [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed) or
     ///   [pool](crate::pool) lost a message.
     ///
@@ -50,6 +53,7 @@ impl Node {
     ///    [asked to shut down](crate::Pid::shutdown) concurrently. Each
     ///    handles its remaining messages and runs [`Process::shutdown`](crate::Process::shutdown) and
     ///    [`Process::on_stop`](crate::Process::on_stop). Actors that must stop in order need a common supervisor.
+    ///    Keyed actors accept messages until those have stopped, and then shut down.
     ///    A supervisor applies its children's own shutdown timeouts, and does not restart a child that is in a backoff.
     /// 3. Responses that are still being sent get the rest of the timeout.
     /// 4. [`Node::shutdown`] terminates the actors that remain. A handler that blocks cannot be interrupted, and
@@ -71,8 +75,11 @@ impl Node {
             node.clock().timeout(timeout / 2, node.drain(&mut idle_since)).await;
             let left = timeout.saturating_sub(idle_since.unwrap_or_else(|| node.now()) - began);
             let stopping = async {
-                node.clock().timeout(left.saturating_sub(timeout / 4), node.managers().stop_keyed()).await;
-                node.stop_actors().await;
+                node.clock()
+                    .timeout(left.saturating_sub(timeout / 4), node.managers().stop_active_keys())
+                    .await;
+                node.stop_actors(&node.managers().unsupervised_keyed()).await;
+                node.stop_actors(&HashSet::new()).await;
                 node.inner.drain.replies.closed().await;
                 node.inner.drain.draining.closed().await;
             };
@@ -130,11 +137,12 @@ impl Node {
         }
     }
 
-    async fn stop_actors(&self) {
+    async fn stop_actors(&self, except: &HashSet<Upid>) {
         // Stopping actors may spawn others.
         loop {
             let mut roots = self.processes();
             roots.retain(|process| !process.shared().is_managed() && !process.shared().has_ended());
+            roots.retain(|process| !except.contains(process.shared().upid()));
             if roots.is_empty() {
                 return;
             }

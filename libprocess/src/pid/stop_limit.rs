@@ -82,6 +82,9 @@ impl StopLimit {
             drop(state);
             return actor.terminate();
         }
+        if let Some(progress) = &self.progress {
+            progress.note_begin();
+        }
         let deadline = self.check_stop_after(self.timeout, actor.shared());
         *state = State::Stopping { began: actor.shared().node.now(), deadline };
     }
@@ -95,9 +98,9 @@ impl StopLimit {
         let Some(actor) = self.actor.upgrade() else { return };
         let mut state = self.state.lock();
         let State::Stopping { began, deadline } = &mut *state else { return };
-        let stalled = self.progress.as_ref().map(|it| actor.shared().node.now() - it.latest_for(*began));
-        match stalled.filter(|stalled| *stalled < self.timeout) {
-            Some(stalled) => *deadline = self.check_stop_after(self.timeout - stalled, actor.shared()),
+        let now = actor.shared().node.now();
+        match self.progress.as_ref().and_then(|it| it.next_check(now - it.latest_for(*began), self.timeout)) {
+            Some(wait) => *deadline = self.check_stop_after(wait, actor.shared()),
             None => {
                 drop(state);
                 self.terminate_late(actor);
@@ -119,9 +122,9 @@ impl StopLimit {
             State::Draining(check) => _ = check.cancel(),
             State::Stopping { began, deadline } => {
                 deadline.cancel();
-                if let Some(progress) =
-                    self.progress.as_ref().filter(|_| actor.lifecycle.stage() == Stage::Stopped)
-                {
+                let Some(progress) = &self.progress else { return };
+                progress.note_end();
+                if actor.lifecycle.stage() == Stage::Stopped {
                     progress.record(began, actor.node.now(), self.timeout);
                 }
             }

@@ -14,7 +14,7 @@ use crate::bounded::Sink;
 use crate::pid::{ProcessCell, StopProgress};
 use crate::runtime::Wakeup;
 use crate::supervision::{ChildSpec, Restart, Shutdown};
-use crate::{Address, Context, Failure, Future, Node, Process, Promise, WeakPid};
+use crate::{Address, Context, Failure, Future, Node, Process, Promise, Upid, WeakPid};
 
 /// It outlives the instances of a supervised manager.
 pub(crate) struct Managed<P> {
@@ -83,7 +83,7 @@ impl<P: Process> Managed<P> {
         let managed = Arc::new(Self {
             node: node.clone(),
             settings,
-            stop_progress: Arc::default(),
+            stop_progress: Arc::new(StopProgress::new(Arc::clone(&node.managers().running_stops))),
             mailbox: RwLock::new(None),
             is_closed: AtomicBool::new(false),
             is_restarting: AtomicBool::new(false),
@@ -224,7 +224,11 @@ impl<P: Process> Managed<P> {
             // A supervised manager may not have started, and then does not enforce the timeout.
             stopped = stopped.after(self.node.clock(), timeout, move |stopped| {
                 let is_draining = matches!(this.state.lock().phase, Phase::Draining | Phase::Stopped);
-                if is_draining { stopped } else { Future::ready(()) }
+                match this.queued() {
+                    _ if is_draining => stopped,
+                    0 => Future::ready(()),
+                    count => Future::failed(format!("the shutdown timed out with {count} messages queued")),
+                }
             });
         }
         let this = Arc::clone(self);
@@ -257,9 +261,15 @@ impl<P: Process> AnyManaged for Managed<P> {
         self.queues().iter().map(|queue| queue.len()).sum()
     }
 
-    fn stop_unless_supervised(self: Arc<Self>) -> Future<()> {
-        let is_supervised = self.state.lock().is_supervised;
-        if is_supervised || self.has_ended() { Future::ready(()) } else { self.shutdown() }
+    fn unsupervised_manager(&self) -> Option<Upid> {
+        let state = self.state.lock();
+        let manager = state.instance.as_ref().filter(|_| !state.is_supervised).and_then(WeakPid::upgrade);
+        drop(state);
+        manager.map(|manager| manager.upid().clone())
+    }
+
+    fn stop_workers(&self) -> Vec<Future<()>> {
+        self.queues().iter().map(WorkQueue::stop).collect()
     }
 }
 

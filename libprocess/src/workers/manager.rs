@@ -119,8 +119,10 @@ impl<P: Process> Manager<P> {
 
     fn check_shutdown(&mut self, cx: &mut Context<Self>, timeout: Duration) {
         let stalled = cx.now() - self.managed.state.lock().progress_at;
-        if self.managed.settings.shutdown.is_none() && stalled < timeout {
-            cx.spawn_timer(timeout - stalled, move |manager, cx| manager.check_shutdown(cx, timeout));
+        if self.managed.settings.shutdown.is_none()
+            && let Some(wait) = self.managed.stop_progress.next_check(stalled, timeout)
+        {
+            cx.spawn_timer(wait, move |manager, cx| manager.check_shutdown(cx, timeout));
             return;
         }
         warn!(manager = %cx.upid(), "terminating the workers that exceeded the shutdown timeout");
@@ -132,8 +134,10 @@ impl<P: Process> Manager<P> {
             stage => stage == Stage::Stopping,
         };
         let cut_off = self.workers().iter().filter(is_cut_off).count();
+        let loses_messages = !self.managed.is_restarting()
+            && self.managed.queues().iter().any(|queue| queue.state.lock().backlog.has_untracked());
         let mut state = self.managed.state.lock();
-        state.failed_stops += cut_off;
+        state.failed_stops += cut_off.max(usize::from(loses_messages));
         if state.phase == Phase::Draining {
             state.phase = Phase::Stopped;
         }

@@ -33,6 +33,8 @@ pub(super) struct State<P> {
     pub(super) start_failure: Option<Failure>,
     /// The idle timer, for a queue with one worker.
     pub(super) idle_check: Option<Timer>,
+    /// The number of workers that have lost their state.
+    pub(super) failed_workers: u64,
     /// Its number among the candidates for eviction.
     idle_number: Option<u64>,
 }
@@ -53,6 +55,7 @@ impl<P: Process> WorkQueue<P> {
             roster,
             start_failure: None,
             idle_check: None,
+            failed_workers: 0,
             idle_number: None,
         });
         let permits = bound.and_then(Permits::new);

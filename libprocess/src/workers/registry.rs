@@ -1,12 +1,14 @@
 //! The keyed actors and pools of a node, for its metrics and its graceful shutdown.
 
+use std::collections::HashSet;
+use std::sync::atomic::AtomicU32;
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 
 #[cfg(feature = "metrics")]
 use crate::metrics::{Counter, PullGauge};
-use crate::{Future, Node};
+use crate::{Future, Node, Upid};
 
 pub(crate) trait AnyManaged: Send + Sync {
     fn is_keyed(&self) -> bool;
@@ -14,7 +16,10 @@ pub(crate) trait AnyManaged: Send + Sync {
     fn active(&self) -> usize;
     #[cfg_attr(not(feature = "metrics"), allow(dead_code))]
     fn queued(&self) -> usize;
-    fn stop_unless_supervised(self: Arc<Self>) -> Future<()>;
+    /// Returns the manager if it runs and has no supervisor.
+    fn unsupervised_manager(&self) -> Option<Upid>;
+    /// Stops the current workers of a keyed actor, which still accepts messages.
+    fn stop_workers(&self) -> Vec<Future<()>>;
 }
 
 #[derive(Clone, Default)]
@@ -30,6 +35,7 @@ impl List {
 #[derive(Default)]
 pub(crate) struct Managers {
     list: List,
+    pub(super) running_stops: Arc<AtomicU32>,
     /// Registered with the first manager.
     #[cfg(feature = "metrics")]
     totals: std::sync::OnceLock<Totals>,
@@ -89,13 +95,23 @@ impl Managers {
         self.totals.get().and_then(|totals| totals.unclean_exits.as_ref()).inspect(|counter| counter.inc());
     }
 
-    /// Shuts down the keyed actors that have no supervisor.
-    pub(crate) async fn stop_keyed(&self) {
-        let stops: Vec<_> =
-            self.list.of_kind(true).into_iter().map(AnyManaged::stop_unless_supervised).collect();
-        for stop in stops {
-            // The node learns of a failure from the actor that fails.
-            let _ = stop.await;
+    /// Returns the managers of the keyed actors that have no supervisor.
+    pub(crate) fn unsupervised_keyed(&self) -> HashSet<Upid> {
+        self.list.of_kind(true).iter().filter_map(|managed| managed.unsupervised_manager()).collect()
+    }
+
+    /// Stops the active keys of those. A later message starts its key again.
+    pub(crate) async fn stop_active_keys(&self) {
+        /// A key that stops may start another.
+        const PASSES: usize = 3;
+        for _ in 0..PASSES {
+            let mut keyed = self.list.of_kind(true);
+            keyed.retain(|managed| managed.unsupervised_manager().is_some());
+            let stops: Vec<_> = keyed.iter().flat_map(|managed| managed.stop_workers()).collect();
+            for stop in stops {
+                // The node learns of a failure from the actor that fails.
+                let _ = stop.await;
+            }
         }
     }
 }

@@ -98,10 +98,20 @@ impl<P: Process> Slot<P> {
         if let Some(timeout) = managed.settings.start_timeout.filter(|_| has_timed_out) {
             exit = Exit::Failed(format!("the start took longer than {timeout:?}").into());
         }
+        // An actor that terminates itself has chosen not to save.
+        let has_failed =
+            stage == Stage::Stopping || is_keyed && !exit.is_normal() && unclean_exit(stage, &exit).is_some();
+        if has_failed {
+            self.queue.state.lock().failed_workers += 1;
+            if self.queue.factory.reports_unclean_exits() {
+                managed.node.note_abandoned_work();
+            }
+        }
+        let is_shutting_down = managed.is_closed() || managed.node.is_draining();
         let mut state = managed.state.lock();
         state.workers -= 1;
         state.progress_at = managed.node.now();
-        if managed.is_closed() && state.phase != Phase::Stopped && stage == Stage::Stopping {
+        if has_failed && is_shutting_down && state.phase != Phase::Stopped {
             state.failed_stops += 1;
         }
         drop(state);

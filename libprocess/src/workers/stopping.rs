@@ -174,10 +174,14 @@ impl<P: Process> WorkQueue<P> {
             }
             return stopped;
         }
-        let queue = Arc::clone(self);
+        let (queue, failed_before) = (Arc::clone(self), state.failed_workers);
         let job = Box::new(move |body: &mut Body<P>| {
             queue.set_activity(&mut queue.state.lock(), 0, Activity::Stopping);
-            report_stop(body.cx.pid().shared, promise);
+            if queue.state.lock().failed_workers == failed_before {
+                report_stop(body.cx.pid().shared, promise);
+            } else {
+                body.cx.shared().exit().on_any(|_| promise.fail("the actor failed before its stop began"));
+            }
             queue.stop_after_replies(0, &body.cx);
         });
         state.backlog.push_unbounded(Entry { job, permit: None, ticket: None });

@@ -26,7 +26,6 @@ struct World {
     save_time: Duration,
     is_store_down: bool,
     unclean_exits: usize,
-    failed_saves: usize,
 }
 
 type Shared = Arc<Mutex<World>>;
@@ -60,7 +59,6 @@ impl Process for Cart {
         self.store.ask_async(async move |_, cx| cx.node().clock().sleep(time).await).await??;
         let mut world = self.world.lock();
         if world.is_store_down {
-            world.failed_saves += 1;
             return Err("the store is down".into());
         }
         world.saved.insert(self.key, std::mem::take(&mut self.writes));
@@ -120,7 +118,7 @@ fn no_write_is_lost_unreported(sim: &mut Simulation) {
         let pause = ms(100) * sim.random_range(0..3) as u32;
         sim.run_for(pause);
     }
-    let failed_before = world.lock().failed_saves;
+    let failed_before = world.lock().unclean_exits;
     let is_clean = sim.wait(secs(3600), node.run(node.shutdown_gracefully(secs(1800)))).unwrap().unwrap();
     for reply in replies {
         assert_eq!(sim.wait(secs(1), reply), Some(Ok(Ok(()))));
@@ -129,7 +127,7 @@ fn no_write_is_lost_unreported(sim: &mut Simulation) {
     world.acknowledged.retain(|_, writes| !writes.is_empty());
     world.saved.retain(|_, writes| !writes.is_empty());
     assert_eq!(world.acknowledged, world.saved);
-    assert_eq!(is_clean, world.failed_saves == failed_before);
+    assert_eq!(is_clean, world.unclean_exits == failed_before);
     assert!(has_faults || world.unclean_exits == 0, "a healthy store has lost a save");
 }
 

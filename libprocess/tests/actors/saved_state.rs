@@ -83,6 +83,73 @@ async fn no_save_is_lost_however_many_keys_stop_at_once() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn saves_that_take_turns_at_a_store_all_complete() {
+    struct Row(Arc<tokio::sync::Mutex<u32>>);
+    impl Process for Row {
+        async fn on_stop(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
+            for _ in 0..5 {
+                let mut round_trips = self.0.lock().await;
+                tokio::time::sleep(SAVE_TIME).await;
+                *round_trips += 1;
+            }
+            Ok(())
+        }
+    }
+    for is_shut_down in [false, true] {
+        let (node, store) = (with_tokio_time().await, Arc::new(tokio::sync::Mutex::new(0)));
+        let shared = Arc::clone(&store);
+        let keyed = Keyed::builder(MINUTE, move |_: &u32| Row(Arc::clone(&shared))).spawn(&node);
+        assert!((0..600).all(|key| keyed.get(key).tell(|_, _| ())));
+        if is_shut_down {
+            keyed.shutdown().await.unwrap();
+        } else {
+            tokio::time::sleep(3 * MINUTE).await;
+        }
+        assert_eq!(*store.lock().await, 3000);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn handler_that_fails_before_the_save_fails_the_stop() {
+    for cause in ["stop", "shutdown", "node"] {
+        let node = with_tokio_time().await;
+        let keyed = counters(&node).0.on_unclean_exit(|_, _| ()).spawn(&node);
+        add(&keyed, 1);
+        keyed.get(1).tell(|_, cx| cx.fail("on purpose"));
+        let is_success = match cause {
+            "stop" => keyed.stop(&1).await.is_ok(),
+            "shutdown" => keyed.shutdown().await.is_ok(),
+            _ => node.shutdown_gracefully(MINUTE).await,
+        };
+        assert!(!is_success, "{cause}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn shutdown_that_drops_a_queued_message_fails() {
+    let node = with_tokio_time().await;
+    let pool = Pool::builder(1, Table::default).spawn(&node);
+    assert!((0..2).all(|_| pool.tell_async(async |_, _| tokio::time::sleep(MINUTE).await)));
+    assert!(pool.shutdown().await.is_err());
+}
+
+#[tokio::test(start_paused = true)]
+async fn stop_hook_of_another_actor_can_still_write_to_a_key() {
+    struct Batcher(Keyed<u32, Table>, Events);
+    impl Process for Batcher {
+        async fn on_stop(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
+            let events = self.1.clone();
+            Ok(self.0.get(1).ask(move |_, _| events.push("flushed")).await?)
+        }
+    }
+    let (node, events) = (with_tokio_time().await, Events::default());
+    let keyed = Keyed::builder(MINUTE, |_: &u32| Table::default()).spawn(&node);
+    node.spawn(Batcher(keyed, events.clone()));
+    assert!(node.shutdown_gracefully(MINUTE).await);
+    assert_eq!(events.take().len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
 async fn hanging_save_ends_although_later_ones_make_progress() {
     let node = with_tokio_time().await;
     let keyed = counters(&node).0.spawn(&node);
@@ -223,7 +290,7 @@ async fn blocking_workers_all_run_at_once_beside_other_actors() {
     let barrier = Arc::new(std::sync::Barrier::new(2 * WORKERS + 1));
     let wait = || {
         let barrier = Arc::clone(&barrier);
-        move |_: &mut Table, _: &mut Context<Table>| drop(barrier.wait())
+        move |_: &mut Table, _: &mut Context<Table>| _ = barrier.wait()
     };
     let asks: Vec<_> = (0..WORKERS).flat_map(|key| [pool.ask(wait()), keyed.get(key).ask(wait())]).collect();
     node.spawn(Table::default()).ask_timeout(MINUTE, wait()).await.unwrap();
