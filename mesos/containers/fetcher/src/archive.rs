@@ -2,6 +2,7 @@
 //! cannot escape the destination directory.
 
 mod destination;
+mod room;
 mod tarball;
 mod zip_archive;
 
@@ -13,6 +14,7 @@ use std::path::{Path, PathBuf};
 
 use destination::{Attributes, Destination};
 use mesos_archive::Decompressor;
+use room::WhileRoom;
 
 /// An error that prevented or interrupted the extraction of an archive.
 #[derive(Debug, thiserror::Error)]
@@ -124,9 +126,28 @@ pub(crate) fn extract(
 ///
 /// Fails if the archive is corrupt or lacks its end marker, exceeds the limits, or has an entry that is rejected.
 pub fn restore_tar(archive: impl Read, directory: &Path, limits: ArchiveLimits) -> Result<(), ArchiveError> {
+    restore_content(Decompressor::new(archive).map_err(corrupt)?, directory, limits)
+}
+
+/// Like [`restore_tar`], for a directory whose file system others use too.
+///
+/// # Errors
+///
+/// Also fails with [`ArchiveError::TooLarge`] before the file system is full.
+pub fn restore_tar_leaving_room(
+    archive: impl Read,
+    directory: &Path,
+    limits: ArchiveLimits,
+) -> Result<(), ArchiveError> {
+    let mut content = WhileRoom::new(Decompressor::new(archive).map_err(corrupt)?, directory);
+    let outcome = restore_content(&mut content, directory, limits);
+    if content.is_out_of_room() { Err(ArchiveError::TooLarge("the free space".to_owned())) } else { outcome }
+}
+
+fn restore_content(content: impl Read, directory: &Path, limits: ArchiveLimits) -> Result<(), ArchiveError> {
     let mut destination = Destination::new(directory, limits).restoring();
     // The reader consumes the first of the two blocks that end an archive.
-    if unpack_tar(archive, &mut destination, limits)? < 512 {
+    if unpack_content(content, &mut destination, limits)? < 512 {
         return Err(corrupt("the archive is truncated"));
     }
     destination.finish()
@@ -138,7 +159,14 @@ fn unpack_tar(
     destination: &mut Destination,
     limits: ArchiveLimits,
 ) -> Result<u64, ArchiveError> {
-    let mut content = Decompressor::new(archive).map_err(corrupt)?;
+    unpack_content(Decompressor::new(archive).map_err(corrupt)?, destination, limits)
+}
+
+fn unpack_content(
+    mut content: impl Read,
+    destination: &mut Destination,
+    limits: ArchiveLimits,
+) -> Result<u64, ArchiveError> {
     tarball::unpack(&mut content, destination)?;
     // The compression's checksum follows the end of the archive.
     let mut rest = content.take(limits.bytes_max.saturating_add(1));

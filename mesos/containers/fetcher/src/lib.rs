@@ -44,7 +44,7 @@ mod local;
 mod options;
 mod os;
 
-pub use archive::{ArchiveError, ArchiveLimits, restore_tar};
+pub use archive::{ArchiveError, ArchiveLimits, restore_tar, restore_tar_leaving_room};
 pub use cache::{Cache, CacheLink};
 pub use download::Proxies;
 pub use error::FetchError;

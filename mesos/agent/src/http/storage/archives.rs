@@ -167,7 +167,7 @@ pub(in crate::http) async fn import(
         let (node, principal) = (agent.node().clone(), common::subject(&request).principal);
         let (blame_client, mut client_error) = oneshot::channel();
         let transfer = Transfer::import(move |directory| async move {
-            let outcome = receive_archive(node, body, directory, bytes).await;
+            let outcome = receive_archive(node, body, directory, Room::Own { bytes }).await;
             if let Some(text) = outcome.as_ref().err().and_then(|error| fault_of_archive(error, bytes)) {
                 let _ = blame_client.send(text);
             }
@@ -194,19 +194,31 @@ fn fault_of_archive(failure: &Failure, bytes: u64) -> Option<String> {
     }
 }
 
+/// The space into which an archive is unpacked.
+#[derive(Clone, Copy)]
+pub(super) enum Room {
+    /// A volume of this size.
+    Own { bytes: u64 },
+    /// A file system that tasks use too.
+    Shared,
+}
+
 pub(super) async fn receive_archive(
     node: Node,
     mut body: BodyReader,
     directory: PathBuf,
-    bytes_max: u64,
+    room: Room,
 ) -> Result<(), Failure> {
     let (sender, chunks) = mpsc::channel(CHUNKS_MAX);
     let unpacked = node.run_blocking(move || -> Result<(), Failure> {
-        let limits = ArchiveLimits { entries_max: ENTRIES_MAX, bytes_max };
+        let limits = |bytes_max| ArchiveLimits { entries_max: ENTRIES_MAX, bytes_max };
         let input = ChunkReader { chunks, current: io::Cursor::default() };
         // The target path may be a link, whose own owner and time are not the volume's.
         let directory = directory.canonicalize()?;
-        mesos_fetcher::restore_tar(input, &directory, limits)?;
+        match room {
+            Room::Own { bytes } => mesos_fetcher::restore_tar(input, &directory, limits(bytes))?,
+            Room::Shared => mesos_fetcher::restore_tar_leaving_room(input, &directory, limits(u64::MAX))?,
+        }
         Ok(os::flush_file_system(&directory)?)
     });
     while let Some(chunk) = body.read().await {

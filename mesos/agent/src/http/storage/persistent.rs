@@ -16,7 +16,7 @@ use mesos_storage::disks::describe;
 use mesos_workload::Workload;
 use stout::error::chain;
 
-use super::archives::{CHUNK_BYTES, CHUNKS_MAX, TAR, parameters, receive_archive, send_archive};
+use super::archives::{CHUNK_BYTES, CHUNKS_MAX, Room, TAR, parameters, receive_archive, send_archive};
 use super::permissions::{of_creator, of_role};
 use super::{authorize, not_found};
 use crate::freeze::Users;
@@ -187,7 +187,7 @@ async fn replace_files(
             return Err(Response::conflict("The volume is not empty: --force replaces its files"));
         }
         // An export has no limit either: a volume can hold sparse files, and more than its size unless that is enforced.
-        receive_archive(node.clone(), body, staging.clone(), u64::MAX).await.map_err(archive_error)?;
+        receive_archive(node.clone(), body, staging.clone(), Room::Shared).await.map_err(archive_error)?;
         let (directory, new) = (volume.directory.clone(), staging.clone());
         on_disk(&node, move || {
             os::exchange(&new, &directory).and_then(|()| os::flush_file_system(&directory))
@@ -199,9 +199,11 @@ async fn replace_files(
 }
 
 fn archive_error(failure: Failure) -> ErrorResponse {
+    const NO_ROOM: &str = "The agent's disk has no room for the archive's files beside the present ones";
     match failure.error().downcast_ref() {
+        Some(ArchiveError::TooLarge(_)) => Response::conflict(NO_ROOM),
         Some(ArchiveError::Write { source, .. }) if source.kind() == io::ErrorKind::StorageFull => {
-            Response::conflict("The agent's disk has no room for the archive's files beside the present ones")
+            Response::conflict(NO_ROOM)
         }
         Some(error @ ArchiveError::Write { .. }) => Response::internal_server_error(chain(error)),
         Some(error) => Response::bad_request(chain(error)),
