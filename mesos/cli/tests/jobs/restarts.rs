@@ -20,7 +20,8 @@ fn volume_of_a_job_is_exported_in_one_state_and_restored() {
     let _server = serve(&shell, port, "");
     let job = |words: &str| shell.output(&format!("job {words} --server 127.0.0.1:{port}"));
     // At any moment, `last` has as many lines as `first`, or one fewer. A large file lies between them.
-    let writer = "command = '''cd data; wc -l <a-first; head -c 4000000 /dev/zero >middle
+    let writer =
+        "command = '''cd data; wc -l <a-first; head -c 4000000 /dev/zero >middle; truncate -s 100M sparse
         while :; do echo >>a-first; echo >>z-last; done'''\nupdate.healthy_for = '1s'";
     write(&shell, "db", &[writer, DATABASE]);
     job("apply db.toml");

@@ -139,13 +139,24 @@ impl Scheduler {
             return Err(Error::VolumeChange(format!("volumes: {conflict}")));
         }
         let Some(job) = self.state.jobs.get(&new.name) else { return Ok(()) };
-        if inherited.values().any(|volumes| volumes.conflict(job.spec()).is_some()) {
-            // The stored version does not describe the data.
-            return Ok(());
-        }
         let old = job.spec();
         let successor =
             |volume: &Volume| new.local_volumes().find(|other| other.local_id() == volume.local_id());
+        if inherited.values().any(|volumes| volumes.conflict(old).is_some()) {
+            // The stored version does not describe the inherited data, but other instances may have started with it.
+            let is_used = |volume: &Volume| {
+                job.instances.iter().filter(|(key, _)| !inherited.contains_key(&key.index)).any(
+                    |(key, instance)| {
+                        let id = volume.persistence_id(&old.name, key.index);
+                        instance.pin.as_ref().is_some_and(|pin| pin.used.contains(&id))
+                    },
+                )
+            };
+            return match old.local_volumes().find(|volume| successor(volume).is_none() && is_used(volume)) {
+                Some(lost) if volumes == Volumes::MustStay => Err(volume_change(&lost.local_id())),
+                _ => Ok(()),
+            };
+        }
         if !job.header.is_purged {
             let is_kept = |volume: &Volume| {
                 successor(volume).is_none_or(|after| size(after) == size(volume) && old.role == new.role)
@@ -156,7 +167,10 @@ impl Scheduler {
                  another id, and use --change-volumes",
             )?;
         }
-        let has_data = job.instances.values().any(|instance| instance.pin.is_some());
+        // If an instance has had volumes, those of the others may be on awaited agents.
+        let is_waiting = self.state.identity.wait.is_some();
+        let has_data =
+            job.instances.values().any(|it| it.pin.is_some() || is_waiting && it.remembers_volumes());
         let is_unrelated = job.header.is_purged && !new.has_local_volumes();
         if volumes == Volumes::MayChange || !has_data || is_unrelated {
             return Ok(());

@@ -20,7 +20,7 @@ use crate::step::Step;
 use crate::task::{Presence, Task, TaskName};
 use crate::volumes::{Home, home};
 
-/// Run numbers continue at a multiple of this after a restore, and skip at least as many for runs started by hand.
+/// How many run numbers a restore skips for the runs that were started by hand.
 const RUN_NUMBER_GAP: u64 = 1000;
 /// The number of a schedule's times that are counted one by one.
 const COUNTED_TIMES_MAX: usize = 1000;
@@ -362,8 +362,9 @@ impl Job {
             return;
         }
         let requested = self.take_unstarted_runs(|run| run.time >= taken_over.as_secs());
-        let bound = self.header.next_run_number() + self.count_times_until(now) + RUN_NUMBER_GAP;
-        self.header.skipped_run_numbers = bound.next_multiple_of(RUN_NUMBER_GAP);
+        // This grows with the time, so that a second restore of the same copy passes the runs of the first.
+        let lost = self.count_times_until(now) + RUN_NUMBER_GAP;
+        self.header.skipped_run_numbers = self.header.next_run_number() + lost;
         self.header.scheduled_until = self.header.scheduled_until.max(now.as_secs());
         self.add_runs_again(requested);
         self.is_changed = true;

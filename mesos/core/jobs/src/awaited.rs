@@ -13,7 +13,6 @@ use stout::Time;
 use crate::header::Goal;
 use crate::inventory::Scope;
 use crate::job::Job;
-use crate::recovery::serial_beyond_earlier_tasks;
 use crate::rollout::Progress;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
@@ -29,8 +28,8 @@ const UNKNOWN_AGENTS_WAIT: Duration = Duration::from_secs(60);
 pub(crate) struct StoredWait {
     /// Decisions with at least this serial number were made by the operator during the wait.
     pub(crate) first_serial: u64,
-    /// Whether the log is known to be behind. An empty one may also be that of a new server, which waits only for
-    /// the agents that a new master still expects.
+    /// Whether the log is known to be behind. An empty one may also be that of a new server, which holds back only
+    /// the jobs with volumes.
     pub(crate) is_behind: bool,
     /// When the copy was made, in seconds since the epoch.
     pub(crate) copied_at: Option<i64>,
@@ -41,7 +40,7 @@ pub(crate) struct StoredWait {
 pub(crate) enum Hold {
     #[default]
     NoJob,
-    /// No known agent is awaited, but others may exist.
+    /// The log may be that of a new server, or no known agent is awaited but others may exist.
     StatefulJobs {
         first_serial: u64,
     },
@@ -79,8 +78,10 @@ pub(crate) struct Awaited {
 
 impl Scheduler {
     pub(crate) fn hold(&self) -> Hold {
-        let Some(StoredWait { first_serial, .. }) = self.state.identity.wait else { return Hold::NoJob };
-        if self.awaited.listed.is_empty() && self.awaited.is_reviewed {
+        let Some(StoredWait { first_serial, is_behind, .. }) = self.state.identity.wait else {
+            return Hold::NoJob;
+        };
+        if !is_behind || self.awaited.listed.is_empty() && self.awaited.is_reviewed {
             Hold::StatefulJobs { first_serial }
         } else {
             Hold::AllJobs { first_serial }
@@ -90,16 +91,32 @@ impl Scheduler {
     /// Starts a wait, or turns that of a new server into that of an outdated log.
     pub(crate) fn begin_wait(&mut self, is_behind: bool) {
         let identity = &mut self.state.identity;
-        let first_serial = serial_beyond_earlier_tasks(self.taken_over_at);
+        let first_serial = self.first_serial;
         let copied_at = identity.copied_at.take();
         let wait = identity.wait.get_or_insert(StoredWait { first_serial, is_behind, copied_at });
         wait.is_behind |= is_behind;
     }
 
+    /// Notes the agents that the master expects, in case it forgets them before the wait begins.
+    pub(crate) fn remember_expected_agents(&mut self) {
+        let expected = self.inventory.absent_agents().filter(|(_, agent)| agent.state == State::Expected);
+        self.awaited.listed.extend(expected.map(|(id, agent)| (id.clone(), agent.hostname.clone())));
+    }
+
+    /// Returns whether any agent is known that is absent and may return.
+    pub(crate) fn misses_agents(&self) -> bool {
+        let is_absent = |id: &String| self.inventory.agent(id).is_none();
+        self.inventory.absent_agents().any(|(_, agent)| agent.state != State::Gone)
+            || self.awaited.listed.keys().any(is_absent)
+    }
+
     /// Updates the awaited agents from an inventory whose tasks are about to be compared with the log. Returns whether
     /// there was a wait.
     pub(crate) fn review_wait(&mut self, now: Time) -> bool {
-        let Some(wait) = self.state.identity.wait else { return false };
+        let Some(wait) = self.state.identity.wait else {
+            self.awaited.listed.clear();
+            return false;
+        };
         let Awaited { listed, doubts_registry_until, answered, is_reviewed } = &mut self.awaited;
         let is_first = !std::mem::replace(is_reviewed, true);
         let inventory = &self.inventory;
@@ -110,7 +127,7 @@ impl Scheduler {
                 agent.since.zip(wait.copied_at).is_some_and(|(since, copied)| since.as_secs() < copied);
             let is_awaited = match agent.state {
                 State::Gone => false,
-                State::Unreachable => wait.is_behind && !is_older,
+                State::Unreachable => !is_older,
                 _ => true,
             };
             if is_awaited {
@@ -140,13 +157,12 @@ impl Scheduler {
 
     /// Returns whether the latest list of agents may change the wait.
     pub(crate) fn has_news_for_wait(&self, now: Time) -> bool {
-        let Some(wait) = self.state.identity.wait else { return false };
+        if self.state.identity.wait.is_none() {
+            return false;
+        }
         let Awaited { listed, doubts_registry_until, answered, .. } = &self.awaited;
-        let has_left = |id: &String| {
-            self.inventory.absent_agent(id).is_some_and(|agent| {
-                agent.state == State::Gone || agent.state == State::Unreachable && !wait.is_behind
-            })
-        };
+        let has_left =
+            |id: &String| self.inventory.absent_agent(id).is_some_and(|agent| agent.state == State::Gone);
         self.inventory.agents().any(|(id, _)| !answered.contains(id))
             || listed.keys().any(has_left)
             || doubts_registry_until.is_some_and(|until| until <= now)
@@ -190,6 +206,7 @@ impl Scheduler {
     fn end_wait(&mut self, now: Time) {
         self.state.identity.wait = None;
         self.awaited = Awaited::default();
+        self.volume_watch.early_since = Some(now);
         self.step.log("no agent is awaited: instances with volumes can start, and tasks can stop".to_owned());
         // It repeats the kills that were held back.
         self.reconciliation.restart(now);

@@ -128,6 +128,11 @@ impl Scheduler {
         now: Time,
     ) -> Result<Rollout, Error> {
         let spec = self.definition_after(name, &change, allowed)?;
+        if let Some(problem) =
+            self.describe_stranded_tasks(name).filter(|_| matches!(change, Change::Stop { .. }))
+        {
+            return Err(Error::Invalid(problem));
+        }
         if self.state.identity.framework_id.is_none() && self.state.live_jobs().next().is_none() {
             // The first job makes the server register, and its predecessor may have disconnected by now.
             self.verify_log();
@@ -419,9 +424,12 @@ impl Job {
         let previous = self.pin(index).map(|pin| (&pin.agent, &pin.hostname));
         let holders =
             previous.into_iter().chain(self.rivals_of(index).map(|task| (&task.agent, &task.hostname)));
-        let stale_hosts: Vec<_> =
-            holders.filter(|(id, _)| *id != agent).map(|(_, host)| host.clone()).collect();
-        if self.rivals_of(index).next().is_some() {
+        let others = holders.filter(|(id, _)| *id != agent).map(|(_, host)| host);
+        let mut stale_hosts: Vec<_> = others.chain(self.duplicate_hosts(index)).cloned().collect();
+        if let (None, Home::Ambiguous(hosts)) = (previous, self.home(inventory, &spec, index)) {
+            stale_hosts.extend(hosts.into_iter().filter(|host| host != hostname));
+        }
+        if self.rivals_of(index).next().is_some() || self.duplicate_hosts(index).next().is_some() {
             self.retire_tasks_elsewhere(index, agent, now);
         } else {
             self.leave_volumes(index)?;

@@ -24,6 +24,8 @@ pub struct StoredJob {
     pub newer_history: Vec<u64>,
     /// The hostname of the agent with each instance's local volumes.
     pub volume_hosts: BTreeMap<u32, String>,
+    /// The instances whose volumes also exist on another agent, until the operator selects one.
+    pub undecided_instances: Vec<u32>,
 }
 
 impl State {
@@ -45,6 +47,7 @@ impl State {
                     .map(|version| version.number)
                     .collect(),
                 volume_hosts: pins.map(|(index, pin)| (index, pin.hostname.clone())).collect(),
+                undecided_instances: job.instances_with_duplicates().collect(),
             };
             jobs.insert(job.spec().name.clone(), stored);
         }

@@ -112,6 +112,10 @@ impl Available {
         self.0.iter().any(|resource| resource.persistence_id() == Some(id))
     }
 
+    pub(crate) fn has_volume_with_prefix(&self, prefix: &str) -> bool {
+        self.0.iter().filter_map(|resource| resource.persistence_id()).any(|id| id.starts_with(prefix))
+    }
+
     /// Removes the resources of one instance.
     pub(crate) fn claim(&mut self, request: &Request<'_>) -> Result<Claim, Misfit> {
         self.claim_except(request, &[])

@@ -46,6 +46,10 @@ pub(crate) struct Instance {
     /// remains if some of them become absent.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) ambiguous_on: Vec<String>,
+    /// The hostnames of the other agents that have the volumes of this pinned instance, and on which it has not
+    /// released them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) duplicates_on: BTreeSet<String>,
     /// The agent of a system job's instance, until it is no longer wanted there.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) agent: Option<String>,

@@ -16,7 +16,7 @@
 //! | `room` | whether an old task stops before its successor starts |
 //! | `launch`, `digests` | what a task runs |
 //! | `discovery`, `files` | who learns of a changed endpoint |
-//! | `recovery`, `adoption`, `rivals` | what happens to tasks that the log does not know |
+//! | `recovery`, `adoption`, `rivals`, `duplicate_volumes` | what happens to tasks and volumes that the log does not know |
 //! | `awaited` | what waits for absent agents after a restore |
 //! | `purged`, `downgrade` | what the log keeps of removed jobs and earlier versions |
 //!
@@ -49,6 +49,7 @@ mod copy;
 mod digests;
 mod discovery;
 mod downgrade;
+mod duplicate_volumes;
 mod error;
 mod files;
 mod fit;
@@ -77,6 +78,7 @@ pub mod spec;
 mod state;
 mod step;
 mod stored;
+mod stranded;
 mod subscription;
 mod support;
 mod system;

@@ -50,6 +50,15 @@ pub(crate) fn serial_beyond_earlier_tasks(now: Time) -> u64 {
     u64::try_from(now.as_secs()).unwrap_or(0).saturating_mul(SERIALS_PER_SECOND)
 }
 
+impl Identity {
+    /// Returns a serial number that exceeds those of the tasks that lost entries may have launched.
+    pub(crate) fn serial_beyond_lost_tasks(&self, now: Time) -> u64 {
+        let by_time = serial_beyond_earlier_tasks(now);
+        // Numbers that came from a clock that was ahead are not overtaken by the time.
+        if self.launches < by_time { by_time } else { self.launches.saturating_add(by_time) }
+    }
+}
+
 fn all_tasks(lists: GetTasks) -> Vec<v1::Task> {
     let mut tasks = lists.tasks;
     tasks.extend(lists.pending_tasks);
@@ -81,9 +90,15 @@ impl Scheduler {
                 match sent.scope {
                     Scope::Agents if self.has_news_for_wait(now) => self.inventory.want(Scope::Everything),
                     Scope::Agents => {}
-                    scope if self.should_wait_for_agents(now) => self.inventory.retry_later(scope, now),
+                    scope if self.should_wait_for_agents(now) => {
+                        self.remember_expected_agents();
+                        self.inventory.retry_later(scope, now);
+                    }
                     Scope::TaskIds => self.look_for_inherited_tasks(&tasks, now),
                     Scope::Everything => self.compare_with_master(&frameworks, tasks, now),
+                }
+                if self.verification == Verification::Done {
+                    self.find_duplicate_volumes(now);
                 }
             }
             Err(error @ InventoryError::Unavailable(_)) => {
@@ -134,6 +149,7 @@ impl Scheduler {
 
     fn compare_with_master(&mut self, frameworks: &[Framework], tasks: Vec<v1::Task>, now: Time) {
         let has_taken_over = self.take_over_predecessor(frameworks, &tasks, now);
+        self.find_stranded_tasks(&tasks, now);
         let logged = self.state.identity.clone();
         let own =
             tasks.into_iter().filter(|task| Some(&task.framework_id.value) == logged.framework_id.as_ref());
@@ -148,7 +164,7 @@ impl Scheduler {
                 job.skip_lost_runs(taken_over, now);
             }
             self.begin_wait(true);
-        } else if logged.framework_id.is_none() && self.inventory.has_expected_agents() {
+        } else if logged.framework_id.is_none() && self.misses_agents() {
             self.begin_wait(false);
         }
         let has_waited = self.review_wait(now);
@@ -177,6 +193,7 @@ impl Scheduler {
                 "framework {id} of an earlier job server has returned too late to be taken over; stop its tasks with \
                  'mesos frameworks teardown {id}'"
             ));
+            self.state.identity.late_predecessor = Some(id);
             return false;
         }
         self.step.warn(format!("the log has no framework: taking over framework {id} and its tasks"));
@@ -239,7 +256,7 @@ impl Scheduler {
     /// Continues with serial numbers that no lost entry can have used.
     fn skip_lost_entries(&mut self, latest_serial: u64, now: Time) {
         let identity = &mut self.state.identity;
-        identity.launches = identity.launches.max(latest_serial).max(serial_beyond_earlier_tasks(now));
+        identity.launches = latest_serial.max(identity.serial_beyond_lost_tasks(now));
         identity.skipped.clear();
         identity.inherited_until = identity.launches;
         identity.is_backup = false;
@@ -250,6 +267,9 @@ impl Scheduler {
     /// Returns the serial number with which to record an operator's decision, so that it covers all existing tasks.
     pub(crate) fn serial_of_decision(&self, now: Time) -> u64 {
         let identity = &self.state.identity;
+        if self.verification == Verification::Pending && identity.is_backup {
+            return identity.serial_beyond_lost_tasks(now);
+        }
         let may_lack_tasks = self.verification == Verification::Pending || identity.wait.is_some();
         identity.launches.max(if may_lack_tasks { serial_beyond_earlier_tasks(now) } else { 0 })
     }

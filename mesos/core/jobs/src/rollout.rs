@@ -211,9 +211,7 @@ impl Job {
                 let timeout = stout::duration::format(self.spec().update.timeout.0);
                 let disconnected = (!step.is_subscribed).then(|| "not connected to the master".to_owned());
                 let cause = disconnected
-                    .or_else(|| {
-                        (0..self.count()).find_map(|index| self.inherited_conflict(index, self.spec()))
-                    })
+                    .or_else(|| (0..self.count()).find_map(|index| self.volume_conflict(index, self.spec())))
                     .or_else(|| self.shortage.describe())
                     .or(failed_task);
                 (format!("made no progress for {timeout}"), cause.or_else(|| self.first_unready_instance()))

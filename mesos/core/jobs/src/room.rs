@@ -92,7 +92,7 @@ impl Job {
         let mut blockers = Vec::new();
         for (key, instance) in &self.instances {
             let Some(pending_since) = instance.pending_since() else { continue };
-            if self.inherited_conflict(key.index, self.spec()).is_some() {
+            if self.volume_conflict(key.index, self.spec()).is_some() {
                 continue;
             }
             // The agent of an evicted task takes no new one.

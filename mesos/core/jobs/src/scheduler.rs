@@ -17,6 +17,7 @@ use crate::agenda::Agenda;
 use crate::awaited::{Awaited, Hold};
 use crate::change::Change;
 use crate::discovery::Discovery;
+use crate::duplicate_volumes::Watch;
 use crate::files::Encoded;
 use crate::inventory::{ClusterView, Inventory, InventoryError, Scope};
 use crate::job::Job;
@@ -27,6 +28,7 @@ use crate::reconciliation::Reconciliation;
 use crate::recovery::Verification;
 use crate::state::{Entry, Record, State};
 use crate::step::Step;
+use crate::stranded::Stranded;
 use crate::subscription::Subscription;
 use crate::task::{Presence, TaskName};
 use crate::update::Verdict;
@@ -127,6 +129,10 @@ pub struct Scheduler {
     pub(crate) verification: Verification,
     pub(crate) awaited: Awaited,
     pub(crate) purged: Purged,
+    pub(crate) volume_watch: Watch,
+    pub(crate) stranded: Stranded,
+    /// A serial number beyond those of all tasks from before the takeover, even if the log is behind.
+    pub(crate) first_serial: u64,
     pub(crate) reconciliation: Reconciliation,
     /// The inherited tasks that no job has adopted, by job name and serial number.
     pub(crate) unclaimed: BTreeMap<String, BTreeMap<u64, Found>>,
@@ -163,20 +169,27 @@ impl Scheduler {
         }
         let mut inventory = Inventory::default();
         let is_waiting = state.identity.wait.is_some();
-        inventory.want(if state.identity.may_be_behind() || is_waiting {
-            Scope::Everything
-        } else {
-            Scope::TaskIds
-        });
+        inventory.want(
+            if state.identity.may_be_behind() || is_waiting || state.identity.late_predecessor.is_some() {
+                Scope::Everything
+            } else {
+                Scope::TaskIds
+            },
+        );
         if state.identity.inherited_until > 0 {
             inventory.mark_log_incomplete();
         }
+        let volume_watch = Watch::new((state.identity.may_be_behind() || is_waiting).then_some(now));
+        let first_serial = state.identity.serial_beyond_lost_tasks(now);
         let mut purged = Purged::default();
         purged.watched_since = state.jobs.values().any(Job::is_purged_with_volumes).then_some(now);
         Self {
             must_compact: state.take_superseded_records(),
             awaited: Awaited::default(),
             purged,
+            volume_watch,
+            stranded: Stranded::default(),
+            first_serial,
             state,
             agenda,
             framework,
@@ -333,6 +346,8 @@ impl Scheduler {
         let advanced = self.advance_jobs(&mut offers, &mut entry, &mut step);
         self.advance_purged_jobs(&advanced, &mut entry, &mut step);
         self.poll_awaited_agents(&mut step);
+        self.poll_for_duplicate_volumes(&mut step);
+        self.poll_stranded_tasks(&mut step);
         self.announce_demand(&mut step);
         offers.respond(&mut step);
         self.deliver_endpoints(&advanced, &entry, &mut step);
@@ -382,7 +397,7 @@ impl Scheduler {
         for name in &names {
             let Some(job) = self.state.jobs.get_mut(name) else { continue };
             step.due = Time::MAX;
-            step.is_holding = hold.applies_to(job);
+            step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);
             step.needs_agents = !job.complete_addresses(placement.inventory);
             job.advance(placement.inventory, step);
             if !step.is_holding {

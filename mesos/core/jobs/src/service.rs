@@ -265,7 +265,7 @@ impl Job {
                 instance.stop(|task| !task.is_healthy(), step);
                 instance.wait = Wait::Nothing;
                 // An unconfirmed task stays, but may be dead, so it does not replace another stand-in.
-                if instance.is_serving() {
+                if pass.is_subscribed && instance.is_serving() {
                     stand_ins.push(*key);
                 }
             } else {

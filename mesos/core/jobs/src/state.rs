@@ -40,6 +40,9 @@ pub(crate) struct Identity {
     /// Set while absent agents could contradict the log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) wait: Option<StoredWait>,
+    /// The framework of a lost log, while it has tasks that this server cannot take over.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) late_predecessor: Option<String>,
 }
 
 impl Identity {

@@ -43,6 +43,7 @@ impl Job {
     pub(crate) fn pin_to(&mut self, index: u32, agent: &str, hostname: &str) -> &mut Pin {
         let owner = self.instances.entry(Key::permanent(index)).or_default();
         owner.ambiguous_on.clear();
+        owner.duplicates_on.remove(hostname);
         let used = owner.pin.take().map(|pin| pin.used).unwrap_or_default();
         owner.is_changed = true;
         owner.pin.insert(Pin {
@@ -56,6 +57,7 @@ impl Job {
     /// Marks an instance's volumes on a host as stale, with their tasks up to a serial number.
     pub(crate) fn release_host(&mut self, index: u32, hostname: String, serial: u64) {
         let owner = self.instances.entry(Key::permanent(index)).or_default();
+        owner.duplicates_on.remove(&hostname);
         owner.released.insert(hostname);
         owner.released_at_serial = owner.released_at_serial.max(Some(serial));
         owner.is_changed = true;
@@ -82,7 +84,7 @@ impl Job {
         placement: &Placement<'_>,
         step: &mut Step,
     ) -> Option<Target> {
-        if self.inherited_conflict(key.index, spec).is_some() {
+        if self.volume_conflict(key.index, spec).is_some() {
             return None;
         }
         if self.has_exclusive_task(key, spec) || step.is_holding && spec.is_stateful() {
@@ -107,9 +109,11 @@ impl Job {
             return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);
         }
         if self.released(key.index).is_some() {
-            // Every volume that exists is stale.
-            let stale =
-                offers.to_role(&spec.role).filter(|(_, offered)| has_local_volume(offered, spec, key.index));
+            // Every volume that exists is stale, also one with another path, which a later version may name again.
+            let prefix = format!("{}.{}.", spec.name, key.index);
+            let stale = offers
+                .to_role(&spec.role)
+                .filter(|(_, offered)| offered.available.has_volume_with_prefix(&prefix));
             return new_home(offers, spec, key.index, stale.map(|(position, _)| position).collect());
         }
         if !inventory.is_current(since, step.now) {
@@ -173,9 +177,10 @@ impl Job {
         }
     }
 
-    /// Describes how a definition would lose the data that an instance had in entries that the log has lost.
-    pub(crate) fn inherited_conflict(&self, index: u32, spec: &Spec) -> Option<String> {
-        self.pin(index)?.inherited.as_ref()?.conflict(spec)
+    /// Describes how a new task could lose the data that an instance had in entries that the log has lost.
+    pub(crate) fn volume_conflict(&self, index: u32, spec: &Spec) -> Option<String> {
+        let inherited = self.pin(index)?.inherited.as_ref();
+        inherited.and_then(|volumes| volumes.conflict(spec)).or_else(|| self.describe_duplicates(index))
     }
 
     /// Records that the operator has accepted other volumes than the inherited ones.

@@ -65,6 +65,25 @@ impl Job {
             row.with(InstanceState::Unhealthy, Reason::Problem(self.describe_rival(*key, task)))
         })
     }
+
+    /// Returns a row for the duplicate volumes of each instance that neither a rival nor a pending task reports.
+    pub(super) fn duplicate_rows(&self) -> impl Iterator<Item = InstanceStatus> {
+        let is_pending =
+            |index| self.instances.get(&Key::permanent(index)).is_some_and(|it| it.pending_since().is_some());
+        let unreported = self
+            .instances_with_duplicates()
+            .filter(move |index| !is_pending(*index) && self.rivals_of(*index).next().is_none());
+        unreported.filter_map(|index| {
+            let hostname = self.duplicate_hosts(index).next().cloned();
+            let row = InstanceStatus {
+                index,
+                hostname,
+                version: self.header.current.number,
+                ..InstanceStatus::default()
+            };
+            Some(row.with(InstanceState::Pending, Reason::Problem(self.describe_duplicates(index)?)))
+        })
+    }
 }
 
 impl Scheduler {
@@ -133,14 +152,14 @@ impl Scheduler {
     fn obstacle(&self, job: &Job, key: Key, instance: &Instance, now: Time) -> Reason {
         let version = job.header.version_of(key);
         let spec = &version.spec;
-        if let Some(problem) = self.problem(&spec.role) {
+        if let Some(problem) = self.problem(&spec.role).or_else(|| self.describe_stranded_tasks(&spec.name)) {
             return Reason::Problem(problem);
         }
         if let Some(wait) = self.describe_wait().filter(|_| spec.is_stateful() && self.hold().applies_to(job))
         {
             return Reason::Problem(wait);
         }
-        if let Some(conflict) = job.inherited_conflict(key.index, spec) {
+        if let Some(conflict) = job.volume_conflict(key.index, spec) {
             return Reason::Problem(conflict);
         }
         if job.header.lacks_digests(version) && job.demand.is_empty() {

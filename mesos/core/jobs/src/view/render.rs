@@ -50,7 +50,7 @@ impl Scheduler {
             framework_id: self.state.identity.framework_id.clone(),
             master: self.master.clone(),
             runs: job.header.runs.clone(),
-            instances: rows.chain(job.rival_rows()).collect(),
+            instances: rows.chain(job.rival_rows()).chain(job.duplicate_rows()).collect(),
         })
     }
 
@@ -175,7 +175,12 @@ impl Job {
             _ if header.awaits_promotion() => JobState::AwaitingPromotion,
             (_, RolloutState::InProgress) => JobState::Deploying,
             (_, RolloutState::RollingBack) => JobState::RollingBack,
-            _ if self.is_degraded() || !self.rivals.is_empty() => JobState::Degraded,
+            _ if self.is_degraded()
+                || !self.rivals.is_empty()
+                || self.instances_with_duplicates().next().is_some() =>
+            {
+                JobState::Degraded
+            }
             _ => JobState::Running,
         }
     }

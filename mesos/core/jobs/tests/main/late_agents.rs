@@ -140,3 +140,55 @@ fn run_that_is_requested_right_after_a_restore_keeps_its_number() {
         harness.cluster.ends.iter().any(|(id, end)| id.ends_with(&task) && end.0 == TaskState::TaskFinished)
     );
 }
+
+#[test]
+fn empty_log_waits_for_an_unreachable_agent_but_only_with_volumes() {
+    let mut harness = started(&["a", "b"], 1);
+    let tasks = harness.tasks();
+    harness.set("a", Condition::Unreachable).run(2);
+    harness.cluster.fail_over();
+    harness.cluster.is_framework_hidden = true;
+    harness.restore(Vec::new()).apply(&database(1, "path = 'data'")).run(1000);
+    assert_eq!((harness.tasks(), awaited(&harness)), (tasks.clone(), Some(vec!["a".to_owned()])));
+    harness.set("a", Condition::Normal).run(100);
+    assert_eq!((harness.tasks(), harness.volumes().len(), harness.state()), (tasks, 1, JobState::Running));
+}
+
+#[test]
+fn volume_that_arrives_late_without_a_task_is_reported_until_one_is_selected() {
+    for selected in ["a", "b"] {
+        let (mut harness, backup) = moved_after_a_backup();
+        harness.cluster.destroy_tasks("b");
+        harness.set("b", Condition::Unknown).restore(backup).run(200);
+        assert_eq!((harness.state(), harness.placement().as_str()), (JobState::Running, "a"));
+
+        harness.set("b", Condition::Normal).run(10);
+        assert_eq!(harness.state(), JobState::Degraded);
+        let problem = harness.status().instances.into_iter().find_map(|row| row.problem).unwrap();
+        assert!(problem.contains("also on b") && problem.contains("mesos job pin job 0"), "{problem}");
+        harness.fail_over(1).run(100);
+        assert_eq!(harness.state(), JobState::Degraded);
+        harness.change(Change::Pin { instance: 0, agent: selected.to_owned() }).run(100);
+        assert_eq!((harness.placement().as_str(), harness.state()), (selected, JobState::Running));
+    }
+}
+
+#[test]
+fn serial_numbers_from_a_clock_that_was_ahead_are_not_reused() {
+    let mut harness = running(&["a", "b"], 1);
+    let (backup, now) = (harness.backup(), harness.now());
+    harness.cluster.now += Duration::from_secs(86_400);
+    harness.restore(backup).run(30);
+    harness.cluster.now = now + Duration::from_secs(100);
+    harness.fail_over(1).run(30);
+    let backup = harness.backup();
+    harness.apply("command = 'serve'; count = 2; ports.http = 0").run(60);
+    let late = harness.cluster.tasks_on("b");
+    harness.cluster.fail_over();
+    harness.set("b", Condition::Absent).restore(backup).run(30);
+    harness.scheduler.stop_waiting(harness.now()).unwrap();
+    harness.change(Change::Restart { pull: false }).run(60);
+    let serial = |id: &str| id.rsplit('.').next().unwrap().parse::<u64>().unwrap();
+    let newest = harness.tasks().iter().map(|id| serial(id)).max().unwrap();
+    assert!(!late.is_empty() && late.iter().all(|id| serial(id) + 1000 < newest), "{late:?} {newest}");
+}

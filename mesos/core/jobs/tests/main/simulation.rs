@@ -116,7 +116,10 @@ fn rules_hold_for_10_seeds() {
 
 #[test]
 fn rules_hold_for_seeds_that_found_faults() {
-    for seed in [577, 2355, 2503, 3043, 3707, 4096, 4964, 7774] {
+    for seed in [
+        105, 577, 1342, 1521, 193, 8015, 9058, 2355, 2503, 2715, 3043, 3707, 4096, 4964, 5269, 7016, 7774,
+        8195,
+    ] {
         simulate(seed..seed + 1);
     }
 }

@@ -1,0 +1,57 @@
+//! The tasks of a lost log whose framework has returned after the new server launched tasks as another one.
+//!
+//! The server can neither adopt nor kill them. Their jobs are held, and cannot be stopped, until those tasks are gone.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use mesos_api::v1;
+use stout::Time;
+
+use crate::inventory::Scope;
+use crate::scheduler::Scheduler;
+use crate::step::Step;
+use crate::task::TaskName;
+
+const POLL_INTERVAL: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Default)]
+pub(crate) struct Stranded {
+    pub(crate) jobs: BTreeSet<String>,
+    next_poll: Time,
+}
+
+impl Scheduler {
+    pub(crate) fn find_stranded_tasks(&mut self, tasks: &[v1::Task], now: Time) {
+        let Some(id) = &self.state.identity.late_predecessor else { return };
+        let live = tasks.iter().filter(|task| task.framework_id.value == *id && !task.state().is_terminal());
+        let names = live.filter_map(|task| TaskName::parse(&task.task_id.value));
+        self.stranded = Stranded {
+            jobs: names.map(|name| name.job.to_owned()).collect(),
+            next_poll: now + POLL_INTERVAL,
+        };
+        if self.stranded.jobs.is_empty() && !self.inventory.has_expected_agents() {
+            self.state.identity.late_predecessor = None;
+        }
+    }
+
+    pub(crate) fn poll_stranded_tasks(&mut self, step: &mut Step) {
+        if self.state.identity.late_predecessor.is_none() {
+            return;
+        }
+        if self.stranded.next_poll <= step.now {
+            self.stranded.next_poll = step.now + POLL_INTERVAL;
+            self.inventory.want(Scope::Everything);
+        }
+        step.wake_at(self.stranded.next_poll);
+    }
+
+    pub(crate) fn describe_stranded_tasks(&self, job: &str) -> Option<String> {
+        let id =
+            self.state.identity.late_predecessor.as_ref().filter(|_| self.stranded.jobs.contains(job))?;
+        Some(format!(
+            "tasks of this job still run under an earlier job server's framework, which returned too late to be taken \
+             over; stop them with 'mesos frameworks teardown {id}', which keeps their volumes"
+        ))
+    }
+}
