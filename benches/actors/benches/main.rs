@@ -24,6 +24,7 @@ mod child;
 mod counting_allocator;
 mod http;
 mod idle;
+mod keys;
 mod library;
 mod local;
 mod measure;
@@ -62,6 +63,7 @@ fn main() -> ExitCode {
     match arguments.iter().map(String::as_str).collect::<Vec<_>>().as_slice() {
         ["--sample", name, row, count] => return local::child(name, row, count),
         ["--idle", name] => return idle::child(name),
+        ["--keys"] => return keys::child(),
         ["--serve", name] => return http::serve(name),
         _ => {}
     }
@@ -70,6 +72,7 @@ fn main() -> ExitCode {
 
     let mut bars = local::measure(&plan);
     bars.extend(idle::measure(&plan));
+    bars.extend(keys::measure(&plan));
     bars.extend(remote::measure(&plan));
     bars.extend(http::measure(&plan));
     bars::print_bars(&bars);
