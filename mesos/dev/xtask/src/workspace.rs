@@ -107,12 +107,14 @@ mod tests {
             "clap_complete" | "clap_mangen" => "clap".to_owned(),
             "prost-build" | "prost-types" => "prost".to_owned(),
             "tracing-subscriber" => "tracing".to_owned(),
-            "http" | "http-body-util" | "hyper-util" | "tower-service" => "hyper".to_owned(),
+            "http" | "http-body" | "http-body-util" | "hyper-util" | "tower-service" => "hyper".to_owned(),
             "hyper-openssl" | "openssl-probe" | "tokio-openssl" => "openssl".to_owned(),
             "futures-core" => "futures".to_owned(),
             "tokio-tungstenite" => "axum".to_owned(),
             "tokio-stream" => "tokio".to_owned(),
-            "tonic-health" | "tonic-prost" | "tonic-prost-build" | "tower" => "tonic".to_owned(),
+            "tonic-health" | "tonic-prost" | "tonic-prost-build" | "tonic-reflection" | "tower" => {
+                "tonic".to_owned()
+            }
             "idna_adapter" => "url".to_owned(),
             "equivalent" => "imbl".to_owned(),
             "serde" => "serde_json".to_owned(),
