@@ -59,6 +59,9 @@ impl Node {
     /// 4. [`Node::shutdown`] terminates the actors that remain. A handler that blocks cannot be interrupted, and
     ///    is left behind after another second.
     ///
+    /// The wait for keyed actors does not shorten the time of the others, so the shutdown can exceed the timeout by up to
+    /// that wait.
+    ///
     /// If step 1 ends with an idle node that still owes deferred replies, the timeout is extended by the time that it was
     /// idle, because a stop hook may be what answers them. See [`Process::REPLIES_WHEN_STOPPING`](crate::Process::REPLIES_WHEN_STOPPING).
     ///
@@ -74,16 +77,7 @@ impl Node {
             let mut idle_since = None;
             node.clock().timeout(timeout / 2, node.drain(&mut idle_since)).await;
             let left = timeout.saturating_sub(idle_since.unwrap_or_else(|| node.now()) - began);
-            let stopping = async {
-                node.clock()
-                    .timeout(left.saturating_sub(timeout / 4), node.managers().stop_active_keys())
-                    .await;
-                node.stop_actors(&node.managers().unsupervised_keyed()).await;
-                node.stop_actors(&HashSet::new()).await;
-                node.inner.drain.replies.closed().await;
-                node.inner.drain.draining.closed().await;
-            };
-            let stopped = node.clock().timeout(left, stopping).await.is_some();
+            let stopped = node.stop_in_order(left, timeout / 4).await;
             if !stopped {
                 warn!(?timeout, "graceful shutdown timed out; terminating the remaining processes");
             }
@@ -99,6 +93,25 @@ impl Node {
             stopped && !has_abandoned_work
         });
         shutdown
+    }
+
+    /// Stops keyed actors, and then the others. Each group gets the whole `timeout`, as if they stopped concurrently.
+    /// The others begin when `margin` of it is left, at the latest. Returns whether all have stopped.
+    async fn stop_in_order(&self, timeout: Duration, margin: Duration) -> bool {
+        let keys_began = self.now();
+        self.clock().timeout(timeout.saturating_sub(margin), self.managers().stop_active_keys()).await;
+        let others_began = self.now();
+        let keyed = self.managers().unsupervised_keyed();
+        if self.clock().timeout(timeout, self.stop_actors(&keyed)).await.is_none() {
+            return false;
+        }
+        let used = (others_began - keys_began).max(self.now() - others_began);
+        let rest = async {
+            self.stop_actors(&HashSet::new()).await;
+            self.inner.drain.replies.closed().await;
+            self.inner.drain.draining.closed().await;
+        };
+        self.clock().timeout(timeout.saturating_sub(used), rest).await.is_some()
     }
 
     /// `idle_since` is set while only deferred replies are outstanding.
