@@ -52,6 +52,11 @@ impl Container {
         Some(Self(names))
     }
 
+    /// Returns the containers in which this one is nested.
+    pub(crate) fn ancestors(&self) -> impl Iterator<Item = Self> {
+        (1..self.0.len()).map(|depth| Self(self.0[..depth].to_vec()))
+    }
+
     pub(crate) fn is_within(&self, other: &Self) -> bool {
         self.0.len() > other.0.len() && self.0.starts_with(&other.0)
     }

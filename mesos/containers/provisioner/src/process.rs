@@ -128,6 +128,10 @@ impl ProvisionerProcess {
                 id.value
             )));
         };
+        // Their directories are created too, and must be removed with them even if they have no image.
+        for ancestor in container.ancestors() {
+            self.containers.entry(ancestor).or_default();
+        }
         let state = self.containers.entry(container.clone()).or_default();
         if state.destroying.is_some() {
             return Future::failed(ProvisionError::Destroyed(container.to_string()));

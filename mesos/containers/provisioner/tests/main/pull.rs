@@ -18,6 +18,7 @@ fixture::tests![
     mirrors_are_tried_first,
     images_are_loaded_from_a_directory,
     destroying_a_container_fails_its_provisioning,
+    parent_without_an_image_leaves_no_directory,
 ];
 
 fn image_is_pulled_once_for_all_containers() {
@@ -228,6 +229,24 @@ fn destroying_a_container_fails_its_provisioning() {
             assert_eq!(error, "container a was destroyed while its image was being prepared");
             // The ID can be reused.
             check(&f.provision("a", &name).await.unwrap());
+            f
+        },
+    );
+}
+
+fn parent_without_an_image_leaves_no_directory() {
+    let Some(shared) = shared() else { return };
+    let name = format!("{}/test/image:1", shared.registry.host());
+    run(
+        |_| (),
+        |f| async {
+            let parent = ContainerId::from("parent");
+            let nested = ContainerId { value: "nested".to_owned(), parent: Some(Box::new(parent.clone())) };
+            let rootfs = f.provisioner.provision(&nested, docker(&name)).await.unwrap().rootfs;
+            let directory = rootfs.ancestors().find(|path| path.ends_with("parent")).unwrap();
+            f.provisioner.destroy(&nested).await.unwrap();
+            f.provisioner.destroy(&parent).await.unwrap();
+            assert!(!directory.exists());
             f
         },
     );
