@@ -197,6 +197,9 @@ impl Scheduler {
         if wait.is_some() {
             self.step.warn("an operator has ended the wait for absent agents".to_owned());
             self.inventory.give_up_absent_agents();
+            if self.state.identity.wait.is_some_and(|wait| !wait.is_behind) {
+                self.state.identity.given_up_agents.extend(self.awaited.listed.keys().cloned());
+            }
             self.end_wait(now);
             self.inventory.want(Scope::Everything);
         }

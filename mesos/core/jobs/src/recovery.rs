@@ -88,7 +88,9 @@ impl Scheduler {
                 let frameworks = get_frameworks.unwrap_or_default().frameworks;
                 let tasks = all_tasks(get_tasks.unwrap_or_default());
                 match sent.scope {
-                    Scope::Agents if self.has_news_for_wait(now) => self.inventory.want(Scope::Everything),
+                    Scope::Agents if self.has_news_for_wait(now) || self.has_news_of_given_up_agents() => {
+                        self.inventory.want(Scope::Everything);
+                    }
                     Scope::Agents => {}
                     scope if self.should_wait_for_agents(now) => {
                         self.remember_expected_agents();
@@ -183,7 +185,8 @@ impl Scheduler {
     fn take_over_predecessor(&mut self, frameworks: &[Framework], tasks: &[v1::Task], now: Time) -> bool {
         let identity = &self.state.identity;
         // A new master learns of the framework only from an agent with its tasks.
-        let is_late = identity.wait.is_some_and(|wait| !wait.is_behind);
+        let is_late =
+            identity.wait.is_some_and(|wait| !wait.is_behind) || !identity.given_up_agents.is_empty();
         if identity.framework_id.is_some() && !is_late {
             return false;
         }

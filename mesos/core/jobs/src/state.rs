@@ -1,6 +1,6 @@
 //! The replicated state, and the log entries that change it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
@@ -43,6 +43,10 @@ pub(crate) struct Identity {
     /// The framework of a lost log, while it has tasks that this server cannot take over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) late_predecessor: Option<String>,
+    /// The absent agents for which the operator has stopped waiting while the log might have been a new server's. One
+    /// of them may yet show the framework of a lost log.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) given_up_agents: BTreeSet<String>,
 }
 
 impl Identity {

@@ -5,15 +5,17 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use mesos_api::ext::v1::agent_directory::agent::State;
 use mesos_api::v1;
 use stout::Time;
 
-use crate::inventory::Scope;
+use crate::inventory::{Inventory, Scope};
 use crate::scheduler::Scheduler;
 use crate::step::Step;
 use crate::task::TaskName;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(10);
+const AGENTS_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default)]
 pub(crate) struct Stranded {
@@ -21,8 +23,19 @@ pub(crate) struct Stranded {
     next_poll: Time,
 }
 
+/// Returns whether an agent has registered, or never will.
+fn is_accounted_for(inventory: &Inventory, agent: &str) -> bool {
+    inventory.agent(agent).is_some()
+        || inventory.absent_agent(agent).is_some_and(|it| it.state == State::Gone)
+}
+
 impl Scheduler {
+    pub(crate) fn has_news_of_given_up_agents(&self) -> bool {
+        self.state.identity.given_up_agents.iter().any(|agent| is_accounted_for(&self.inventory, agent))
+    }
+
     pub(crate) fn find_stranded_tasks(&mut self, tasks: &[v1::Task], now: Time) {
+        self.state.identity.given_up_agents.retain(|agent| !is_accounted_for(&self.inventory, agent));
         let Some(id) = &self.state.identity.late_predecessor else { return };
         let live = tasks.iter().filter(|task| task.framework_id.value == *id && !task.state().is_terminal());
         let names = live.filter_map(|task| TaskName::parse(&task.task_id.value));
@@ -36,6 +49,13 @@ impl Scheduler {
     }
 
     pub(crate) fn poll_stranded_tasks(&mut self, step: &mut Step) {
+        if !self.state.identity.given_up_agents.is_empty() {
+            step.needs_agents = false;
+            self.inventory.poll(AGENTS_POLL_INTERVAL, step);
+            if step.needs_agents {
+                self.inventory.want(Scope::Agents);
+            }
+        }
         if self.state.identity.late_predecessor.is_none() {
             return;
         }

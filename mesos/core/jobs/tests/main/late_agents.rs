@@ -125,6 +125,30 @@ fn lost_log_finds_its_framework_and_volume_on_a_late_agent() {
 }
 
 #[test]
+fn job_cannot_be_stopped_while_tasks_of_a_lost_log_run_under_another_framework() {
+    for stops_waiting in [false, true] {
+        let mut harness = running(&["a"], 1);
+        harness.cluster.agents.insert("b".to_owned(), harness.cluster.agents["a"].clone());
+        harness.cluster.strand_tasks();
+        harness.set("a", Condition::Absent).restore(Vec::new()).apply("command = 'serve'").run(60);
+        assert_eq!(harness.placement(), "b");
+        if stops_waiting {
+            harness.scheduler.stop_waiting(harness.now()).unwrap();
+        }
+        harness.fail_over_after_a_step().run(60);
+
+        harness.set("a", Condition::Normal).run(5);
+        let refusal = harness.try_change("job", Change::Stop { purge: false }).unwrap_err().to_string();
+        assert!(refusal.contains("mesos frameworks teardown earlier"), "{refusal}");
+
+        harness.cluster.stranded_tasks.clear();
+        harness.run(15);
+        harness.change(Change::Stop { purge: false }).run(10);
+        assert_eq!((harness.tasks().len(), harness.state()), (0, JobState::Stopped));
+    }
+}
+
+#[test]
 fn run_that_is_requested_right_after_a_restore_keeps_its_number() {
     let mut harness = Harness::new(&["a"]);
     harness.apply("command = 'work'; kind = 'batch'; manual = true").run(2);

@@ -83,6 +83,8 @@ pub(crate) struct Model {
     pub(crate) agents: BTreeMap<String, Resources>,
     conditions: BTreeMap<String, Condition>,
     pub(crate) tasks: BTreeMap<String, Running>,
+    /// The tasks of an earlier job server's framework, which the master knows only from their agents.
+    pub(crate) stranded_tasks: Vec<TaskInfo>,
     /// The terminated tasks that the master remembers.
     completed: Vec<(TaskInfo, TaskState)>,
     /// The final state and the time of every task that has ended.
@@ -156,6 +158,13 @@ impl Model {
         self.completed.clear();
         self.is_subscribed = false;
         self.events.push_back(Event::Disconnected("no master".to_owned()));
+    }
+
+    /// Elects a new master, for which the running tasks belong to another framework than that of the next server.
+    pub(crate) fn strand_tasks(&mut self) {
+        self.fail_over();
+        self.framework = None;
+        self.stranded_tasks = std::mem::take(&mut self.tasks).into_values().map(|task| task.info).collect();
     }
 
     pub(super) fn disconnect_scheduler(&mut self) {
@@ -484,7 +493,17 @@ impl Model {
         let framework = self.framework.clone().filter(|_| !self.is_framework_hidden).map(|framework_info| {
             get_frameworks::Framework { framework_info, connected: self.is_subscribed, ..Default::default() }
         });
-        let frameworks = GetFrameworks { frameworks: framework.into_iter().collect(), ..Default::default() };
+        let mut frameworks =
+            GetFrameworks { frameworks: framework.into_iter().collect(), ..Default::default() };
+        let is_visible = |task: &&TaskInfo| self.condition(&task.agent_id.value).is_registered();
+        let stranded: Vec<_> = self.stranded_tasks.iter().filter(is_visible).collect();
+        if !stranded.is_empty() {
+            let framework_info = FrameworkInfo { id: Some("earlier".into()), ..super::framework() };
+            frameworks.frameworks.push(get_frameworks::Framework { framework_info, ..Default::default() });
+        }
+        for info in stranded {
+            tasks.tasks.push(Task { framework_id: "earlier".into(), ..listed(info, TaskState::TaskRunning) });
+        }
         GetState {
             get_agents: Some(agents),
             get_tasks: Some(tasks),
