@@ -3,6 +3,8 @@
 use std::io::{self, Read};
 use std::path::Path;
 
+use mesos_os::Space;
+
 /// How much of the archive is read between two looks at the free space.
 const CHECK_INTERVAL_BYTES: usize = 256 << 10;
 const MARGIN_BYTES_MAX: u64 = 1 << 30;
@@ -11,13 +13,14 @@ const MARGIN_BYTES_MAX: u64 = 1 << 30;
 pub(super) struct WhileRoom<'a, R> {
     content: R,
     directory: &'a Path,
+    measure: fn(&Path) -> io::Result<Space>,
     unchecked_bytes: usize,
     is_out_of_room: bool,
 }
 
 impl<'a, R> WhileRoom<'a, R> {
     pub(super) fn new(content: R, directory: &'a Path) -> Self {
-        Self { content, directory, unchecked_bytes: 0, is_out_of_room: false }
+        Self { content, directory, measure: mesos_os::disk, unchecked_bytes: 0, is_out_of_room: false }
     }
 
     pub(super) fn is_out_of_room(&self) -> bool {
@@ -33,7 +36,7 @@ fn reserve(total: u64) -> u64 {
 impl<R: Read> Read for WhileRoom<'_, R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if self.unchecked_bytes >= CHECK_INTERVAL_BYTES {
-            let space = mesos_os::disk(self.directory)?;
+            let space = (self.measure)(self.directory)?;
             if space.free < reserve(space.total) {
                 self.is_out_of_room = true;
                 return Err(io::ErrorKind::StorageFull.into());
@@ -43,5 +46,36 @@ impl<R: Read> Read for WhileRoom<'_, R> {
         let count = self.content.read(buffer)?;
         self.unchecked_bytes += count;
         Ok(count)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const GIB: u64 = 1 << 30;
+    const ARCHIVE_BYTES: u64 = 4 << 20;
+
+    /// Returns how much of an archive is read, and whether the reader has run out of room.
+    fn read(measure: fn(&Path) -> io::Result<Space>) -> (usize, bool) {
+        let archive = io::repeat(0).take(ARCHIVE_BYTES);
+        let mut content = WhileRoom { measure, ..WhileRoom::new(archive, Path::new("")) };
+        let mut count = 0;
+        while let Ok(length @ 1..) = content.read(&mut [0; 4096]) {
+            count += length;
+        }
+        (count, content.is_out_of_room())
+    }
+
+    #[test]
+    fn archive_is_read_whole_while_the_reserve_is_free() {
+        let outcome = read(|_| Ok(Space { total: 100 * GIB, free: 6 * GIB }));
+        assert_eq!(outcome, (ARCHIVE_BYTES as usize, false));
+    }
+
+    #[test]
+    fn reading_stops_at_the_first_check_below_the_reserve() {
+        let outcome = read(|_| Ok(Space { total: 100 * GIB, free: 6 * GIB - 1 }));
+        assert_eq!(outcome, (CHECK_INTERVAL_BYTES, true));
     }
 }
