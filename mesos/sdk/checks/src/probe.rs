@@ -236,11 +236,11 @@ mod tests {
         assert_eq!(run_probe(command("other"), Some(Duration::ZERO)).await, Outcome::TimedOut);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn time_during_which_the_checker_is_frozen_does_not_count() {
         let frozen = async {
             tokio::task::yield_now().await;
-            std::thread::sleep(Duration::from_millis(2100));
+            tokio::time::advance(Duration::from_secs(60)).await;
             tokio::time::sleep(Duration::from_millis(10)).await;
             Outcome::Connected
         };
