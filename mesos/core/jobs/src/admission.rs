@@ -191,7 +191,7 @@ impl Scheduler {
     /// Returns the volumes of each instance's latest inherited task.
     fn inherited_volumes(&self, name: &str) -> BTreeMap<u32, InheritedVolumes> {
         let mut by_instance = BTreeMap::new();
-        for (key, instance) in self.state.jobs.get(name).into_iter().flat_map(|job| &job.instances) {
+        for (key, instance) in self.state.jobs.get(name).into_iter().flat_map(|job| job.instances.iter()) {
             if let Some(volumes) = instance.pin.as_ref().and_then(|pin| pin.inherited.clone()) {
                 by_instance.insert(key.index, volumes);
             }

@@ -17,7 +17,7 @@ use crate::run::{Run, RunState};
 use crate::spec::Kind;
 use crate::state::Identity;
 use crate::step::Step;
-use crate::task::{Presence, Task, TaskName};
+use crate::task::{Presence, StoredTask, Task, TaskName};
 use crate::volumes::{Home, home};
 
 /// How many run numbers a restore skips for the runs that were started by hand.
@@ -46,7 +46,7 @@ impl Found {
         let label = |key: &str| labels::value(info.labels.as_ref(), key).map(str::to_owned);
         let latest = info.statuses.last().cloned().unwrap_or_default();
         let agent = &info.agent_id.value;
-        let mut task = Task {
+        let mut task = StoredTask {
             id: info.task_id.value.clone(),
             agent: agent.clone(),
             hostname: inventory.hostname(agent).to_owned(),
@@ -55,7 +55,7 @@ impl Found {
             has_health_check: info.health_check.is_some(),
             has_readiness_check: latest.check_status.is_some(),
             is_group: label(GROUP_LABEL).is_some(),
-            ..Task::default()
+            ..StoredTask::default()
         };
         let mut volume_role = None;
         for resource in &info.resources {
@@ -76,7 +76,7 @@ impl Found {
             key: name.key,
             serial: name.serial,
             user: info.user.clone(),
-            task,
+            task: Task::new(task, Time::EPOCH),
             status: TaskStatus { task_id: info.task_id.clone(), state: info.state, ..latest },
             volume_role,
             fingerprint: label(DEFINITION_LABEL),
@@ -152,17 +152,17 @@ impl Job {
                 }
                 continue;
             }
-            found.task.revision = match found.key.run {
+            found.task.edit().revision = match found.key.run {
                 0 => found.fingerprint.as_ref().and_then(|it| revisions.get(it)).copied().unwrap_or(0),
                 _ => self.header.version_of(found.key).revision,
             };
             if let Some(spec) = self.header.spec_of(found.task.revision).filter(|_| found.task.is_group) {
-                found.task.referenced_jobs = spec.referenced_jobs();
-                found.task.amounts = crate::launch::amounts(spec);
+                found.task.edit().referenced_jobs = spec.referenced_jobs();
+                found.task.edit().amounts = crate::launch::amounts(spec);
             }
             let group =
                 inventory.agent(&found.task.agent).and_then(|agent| agent.attributes.group(self.spec()).ok());
-            found.task.group = group.unwrap_or_default().to_owned();
+            found.task.edit().group = group.unwrap_or_default().to_owned();
             self.adopt_task(found, step);
         }
         self.drop_doubtful_pins(inventory, |_| true);
@@ -174,7 +174,7 @@ impl Job {
         if let Some(newer) = tasks.iter().find(|found| found.is_live() && found.serial > stopped_at) {
             step.warn(format!("job '{}' is no longer stopped: task {} is newer", newer.job, newer.task.id));
             self.begin_rollout(Goal::Run, step.now);
-            self.header.rollout.state = RolloutState::Succeeded;
+            self.header.edit().rollout.state = RolloutState::Succeeded;
         }
     }
 
@@ -182,12 +182,10 @@ impl Job {
     pub(crate) fn prepare_restored(&mut self, launches: u64, now: Time) {
         // The backups of release 0.1.2 do not say when these decisions were made.
         if self.header.goal != Goal::Run {
-            self.header.stopped_at_serial.get_or_insert(launches);
-            self.is_changed = true;
+            self.header.edit().stopped_at_serial.get_or_insert(launches);
         }
         for instance in self.instances.values_mut().filter(|instance| !instance.released.is_empty()) {
-            instance.released_at_serial.get_or_insert(launches);
-            instance.is_changed = true;
+            instance.edit().released_at_serial.get_or_insert(launches);
         }
         // A run that is requested from now on keeps its number.
         self.skip_lost_runs(now, now);
@@ -199,17 +197,20 @@ impl Job {
     pub(crate) fn complete_addresses(&mut self, inventory: &Inventory) -> bool {
         let mut is_complete = true;
         for instance in self.instances.values_mut() {
-            for task in instance.tasks.iter_mut().filter(|task| task.address.is_empty()) {
+            let mut completed = Vec::new();
+            for task in instance.tasks_mut().filter(|task| task.address.is_empty()) {
                 let Some(agent) = inventory.agent(&task.agent) else {
                     is_complete = false;
                     continue;
                 };
-                task.hostname.clone_from(&agent.hostname);
-                task.address.clone_from(&agent.address);
-                if let Some(pin) = instance.pin.as_mut().filter(|pin| pin.agent == task.agent) {
-                    pin.hostname.clone_from(&agent.hostname);
+                task.edit().hostname.clone_from(&agent.hostname);
+                task.edit().address.clone_from(&agent.address);
+                completed.push((task.agent.clone(), &agent.hostname));
+            }
+            for (agent, hostname) in completed {
+                if let Some(pin) = instance.edit().pin.as_mut().filter(|pin| pin.agent == agent) {
+                    pin.hostname.clone_from(hostname);
                 }
-                instance.is_changed = true;
             }
         }
         is_complete
@@ -234,14 +235,13 @@ impl Job {
             step.log(format!("adopted task {}", task.id));
         }
         let is_system = self.spec().kind == Kind::System;
-        let instance = self.instances.entry(key).or_default();
+        let instance = self.instances.get_or_add(key);
         if is_system && instance.tasks.is_empty() {
-            instance.agent = Some(task.agent.clone());
+            instance.edit().agent = Some(task.agent.clone());
         }
         // A later task of the instance decides its outcome.
-        instance.outcome = None;
-        instance.tasks.push(task);
-        instance.is_changed = true;
+        instance.edit().outcome = None;
+        instance.edit().tasks.push(task);
         if !is_live {
             self.update(key, &status, step.now);
         }
@@ -270,7 +270,7 @@ impl Job {
             // The instance has moved, so a lost entry has released the earlier volumes.
             self.release_host(key.index, hostname, found.serial);
             // That entry may have undone a release.
-            self.instances.entry(Key::permanent(key.index)).or_default().released.remove(&task.hostname);
+            self.instances.get_or_add(Key::permanent(key.index)).edit().released.remove(&task.hostname);
         }
         if is_elsewhere {
             self.retire_tasks_elsewhere(key.index, &task.agent, now);
@@ -300,8 +300,8 @@ impl Job {
         let is_found =
             |run: &Run| tasks.iter().any(|it| it.key.run == run.number && it.run_time == Some(run.time));
         let mut unstarted = self.take_unstarted_runs(|run| !is_found(run));
-        self.header.skipped_run_numbers = self.header.skipped_run_numbers.max(latest_number);
-        self.header.scheduled_until = self.header.scheduled_until.max(latest_time);
+        self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(latest_number);
+        self.header.edit().scheduled_until = self.header.scheduled_until.max(latest_time);
         for found in tasks.iter().filter(|found| found.is_live() && found.key.run > 0) {
             if self.header.run(found.key.run).is_some() || self.header.goal != Goal::Run {
                 continue;
@@ -314,17 +314,17 @@ impl Job {
             }
             let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
             let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
-            self.header.runs.push(Run {
+            let run = Run {
                 number: found.key.run,
                 version: self.header.current.number,
                 count: if is_current { launched.max(self.spec().count) } else { launched },
                 time: found.run_time.unwrap_or(now.as_secs()),
                 state: RunState::Running,
-            });
+            };
+            self.header.edit().runs.push(run);
         }
-        self.header.runs.sort_by_key(|run| run.number);
+        self.header.edit().runs.sort_by_key(|run| run.number);
         self.add_runs_again(unstarted);
-        self.is_changed = true;
     }
 
     /// Removes the selected active runs that have launched nothing, so that they can get other numbers.
@@ -336,7 +336,7 @@ impl Job {
         };
         let taken: Vec<Run> =
             self.header.runs.iter().filter(is_unstarted).copied().filter(is_selected).collect();
-        self.header.runs.retain(|run| !taken.contains(run));
+        self.header.edit().runs.retain(|run| !taken.contains(run));
         self.remove_instances(|key| taken.iter().any(|run| run.number == key.run));
         taken
     }
@@ -345,12 +345,12 @@ impl Job {
         for run in runs {
             let number = run.number.max(self.header.next_run_number());
             if self.header.awaited_run == Some(run.number) {
-                self.header.awaited_run = Some(number);
+                self.header.edit().awaited_run = Some(number);
             }
-            if let Some(parameters) = self.header.requested_runs.remove(&run.number) {
-                self.header.requested_runs.insert(number, parameters);
+            if let Some(parameters) = self.header.edit().requested_runs.remove(&run.number) {
+                self.header.edit().requested_runs.insert(number, parameters);
             }
-            self.header.runs.push(Run { number, state: RunState::Queued, ..run });
+            self.header.edit().runs.push(Run { number, state: RunState::Queued, ..run });
         }
     }
 
@@ -364,10 +364,9 @@ impl Job {
         let requested = self.take_unstarted_runs(|run| run.time >= taken_over.as_secs());
         // This grows with the time, so that a second restore of the same copy passes the runs of the first.
         let lost = self.count_times_until(now) + RUN_NUMBER_GAP;
-        self.header.skipped_run_numbers = self.header.next_run_number() + lost;
-        self.header.scheduled_until = self.header.scheduled_until.max(now.as_secs());
+        self.header.edit().skipped_run_numbers = self.header.next_run_number() + lost;
+        self.header.edit().scheduled_until = self.header.scheduled_until.max(now.as_secs());
         self.add_runs_again(requested);
-        self.is_changed = true;
     }
 
     /// Returns at least the number of scheduled times that the log has not handled.
@@ -402,7 +401,7 @@ impl Job {
     /// shows which are current.
     fn drop_doubtful_pins(&mut self, inventory: &Inventory, exists: impl Fn(&Task) -> bool) {
         let mut doubtful = Vec::new();
-        for (key, instance) in &self.instances {
+        for (key, instance) in self.instances.iter() {
             let Some(pin) = &instance.pin else { continue };
             let Home::Ambiguous(hostnames) = home(inventory, self.spec(), key.index) else { continue };
             let is_explained =
@@ -414,30 +413,27 @@ impl Job {
         }
         for (key, hostnames) in doubtful {
             let Some(instance) = self.instances.get_mut(&key) else { continue };
-            instance.pin = None;
-            instance.released.clear();
-            instance.ambiguous_on = hostnames;
-            instance.is_changed = true;
+            instance.edit().pin = None;
+            instance.edit().released.clear();
+            instance.edit().ambiguous_on = hostnames;
         }
     }
 
     /// Keeps a run that may have ended in a lost entry from doing its work again.
     fn end_forgotten_run(&mut self, run: &Run, exists: impl Fn(&Task) -> bool) {
         for (_, instance) in self.instances.range_mut(run.keys()) {
-            if let Some(task) = instance.tasks.extract_if(.., |task| !exists(task)).last() {
+            if let Some(task) = instance.edit().tasks.extract_if(.., |task| !exists(task)).last() {
                 let message = "the result is unknown, because the log was restored".to_owned();
-                instance.last_exit = Some(Exit::new(&task, message));
-                instance.outcome = Some(Outcome::Failed);
-                instance.is_changed = true;
+                instance.edit().last_exit = Some(Exit::new(&task, message));
+                instance.edit().outcome = Some(Outcome::Failed);
             }
         }
         let ended =
             self.instances.range(run.keys()).filter(|(_, instance)| instance.outcome.is_some()).count();
         if !self.has_tasks(run) && ended < run.count as usize {
-            for stored in self.header.runs.iter_mut().filter(|stored| stored.number == run.number) {
+            for stored in self.header.edit().runs.iter_mut().filter(|stored| stored.number == run.number) {
                 stored.state = RunState::Canceled;
             }
-            self.is_changed = true;
         }
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use stout::Time;
 
 use crate::error::{Error, require};
-use crate::header::Goal;
+use crate::header::{Goal, Header};
 use crate::instance::{Outcome, Wait};
 use crate::job::Job;
 use crate::rollout::{FailedTask, RolloutState};
@@ -47,12 +47,12 @@ impl Job {
     /// Drops the times that were stored under a clock that was ahead, because the schedule would wait for them.
     pub(crate) fn correct_future_times(&mut self, now: Time) {
         let now = now.as_secs();
-        let header = &mut self.header;
-        for time in header.last_success.iter_mut().chain([&mut header.scheduled_until]) {
-            if *time > now + CLOCK_SKEW_MAX {
-                *time = now;
-                self.is_changed = true;
-            }
+        let is_ahead = |time: i64| time > now + CLOCK_SKEW_MAX;
+        if self.header.last_success.is_some_and(is_ahead) {
+            self.header.edit().last_success = Some(now);
+        }
+        if is_ahead(self.header.scheduled_until) {
+            self.header.edit().scheduled_until = now;
         }
     }
 
@@ -79,7 +79,7 @@ impl Job {
         )?;
         self.check_parameters(&parameters)?;
         let number = self.add_run(now.as_secs(), RunState::Queued);
-        self.header.requested_runs.insert(number, parameters);
+        self.header.edit().requested_runs.insert(number, parameters);
         self.due = now;
         Ok(number)
     }
@@ -148,8 +148,9 @@ impl Job {
             }
             is_busy |= run.is_active() || self.has_tasks(run);
         }
-        self.is_changed |= self.header.runs != runs;
-        self.header.runs = runs;
+        if self.header.runs != runs {
+            self.header.edit().runs = runs;
+        }
     }
 
     /// Starts the tasks of a run, and ends the run when all instances have an outcome.
@@ -174,9 +175,9 @@ impl Job {
             run.state = RunState::Failed;
         } else {
             run.state = RunState::Succeeded;
-            self.header.last_success = Some(step.now.as_secs());
+            self.header.edit().last_success = Some(step.now.as_secs());
         }
-        self.header.last_result = Some(*run);
+        self.header.edit().last_result = Some(*run);
         step.log(format!("run {} of job '{}': {:?}", run.number, self.spec().name, run.state));
     }
 
@@ -216,8 +217,7 @@ impl Job {
         // A leader whose clock was behind has made a time of the past look as if it had not run.
         let has_run = self.header.runs.iter().any(|run| run.time == time && !self.is_requested(run.number));
         if has_run && time <= self.rollout_began.as_secs() {
-            self.header.scheduled_until = now.as_secs();
-            self.is_changed = true;
+            self.header.edit().scheduled_until = now.as_secs();
             return;
         }
         let state = self.initial_state(schedule, now.as_secs() - time);
@@ -225,7 +225,7 @@ impl Job {
             self.cancel_runs();
         }
         self.add_run(time, state);
-        self.header.scheduled_until = now.as_secs();
+        self.header.edit().scheduled_until = now.as_secs();
     }
 
     /// Applies the policies for missed and overlapping runs.
@@ -248,13 +248,12 @@ impl Job {
     pub(crate) fn add_run(&mut self, time: i64, state: RunState) -> u64 {
         let number = self.header.next_run_number();
         let run = Run { number, version: self.header.current.number, count: self.spec().count, time, state };
-        self.header.runs.push(run);
-        self.is_changed = true;
+        self.header.edit().runs.push(run);
         number
     }
 
     pub(crate) fn cancel_runs(&mut self) {
-        for run in self.header.runs.iter_mut().filter(|run| run.is_active()) {
+        for run in self.header.edit().runs.iter_mut().filter(|run| run.is_active()) {
             run.state = RunState::Canceled;
         }
     }
@@ -271,10 +270,13 @@ impl Job {
         let is_forgotten = |run: &&Run| run.number < first_listed || run.count > KEPT_INSTANCES_MAX;
         let forgotten: Vec<_> = self.older_runs().filter(is_forgotten).map(|run| run.number).collect();
         self.remove_instances(|key| forgotten.contains(&key.run));
-        self.header.runs.retain(|run| {
+        let is_kept = |run: &Run| {
             run.number >= first_listed || run.is_active() || self.instances.range(run.keys()).next().is_some()
-        });
-        let runs = &self.header.runs;
-        self.header.requested_runs.retain(|number, _| runs.iter().any(|run| run.number == *number));
+        };
+        if !self.header.runs.iter().all(is_kept) {
+            let Header { runs, requested_runs, .. } = self.header.edit();
+            runs.retain(is_kept);
+            requested_runs.retain(|number, _| runs.iter().any(|run| run.number == *number));
+        }
     }
 }

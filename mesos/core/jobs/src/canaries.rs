@@ -38,7 +38,7 @@ impl Job {
         let are_needed = has_baseline && self.spec().update.canaries > 0 && !header.is_revision_stable();
         // A change that replaces no task does not take back a promotion.
         let is_promoted = header.current.revision == previous_revision && header.canaries.is_none();
-        self.header.canaries = (are_needed && !is_promoted).then_some(Canaries::Starting);
+        self.header.edit().canaries = (are_needed && !is_promoted).then_some(Canaries::Starting);
     }
 
     /// Takes the next step once all canaries have been healthy for long enough.
@@ -53,8 +53,7 @@ impl Job {
             step.repeat();
         } else if self.header.canaries == Some(Canaries::Starting) {
             step.log(format!("the canaries of job '{name}' await promotion"));
-            self.header.canaries = Some(Canaries::AwaitingPromotion);
-            self.is_changed = true;
+            self.header.edit().canaries = Some(Canaries::AwaitingPromotion);
         }
     }
 
@@ -71,9 +70,8 @@ impl Job {
     }
 
     fn end_canaries(&mut self, now: Time) {
-        self.header.canaries = None;
+        self.header.edit().canaries = None;
         self.progress = Progress::new(now);
-        self.is_changed = true;
         for instance in self.instances.values_mut() {
             instance.renew_request();
         }

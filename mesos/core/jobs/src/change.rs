@@ -9,7 +9,7 @@ use crate::admission::{Permission, authorize_stored};
 use crate::digests::Digests;
 use crate::error::{Error, require};
 use crate::header::{Goal, Pull, Version};
-use crate::instance::Key;
+use crate::instance::{Instance, Key};
 use crate::inventory::{Inventory, Scope};
 use crate::job::Job;
 use crate::rollout::{Rollout, RolloutState};
@@ -148,7 +148,7 @@ impl Scheduler {
             Change::Rollback { version, volumes } => {
                 let revision = job.rollback_target(version)?.revision;
                 job.apply(spec, Tasks::Restore { revision }, now);
-                job.header.canaries = None;
+                job.header.edit().canaries = None;
                 job.allow_volume_change(volumes, now);
             }
             Change::Run { parameters } => run = Some(job.request_run(parameters, now)?),
@@ -158,7 +158,7 @@ impl Scheduler {
             Change::Stop { purge } => {
                 job.cancel_runs();
                 job.begin_rollout(if purge { Goal::Remove } else { Goal::Stop }, now);
-                job.header.stopped_at_serial = Some(serial);
+                job.header.edit().stopped_at_serial = Some(serial);
             }
             Change::Release { instance } => job.release(instance, &self.inventory, serial, now)?,
             Change::Pin { instance, agent } => {
@@ -266,7 +266,7 @@ impl Job {
             return;
         }
         if spec.schedule != self.spec().schedule {
-            self.header.scheduled_until = self.header.scheduled_until.max(now.as_secs());
+            self.header.edit().scheduled_until = self.header.scheduled_until.max(now.as_secs());
         }
         if !is_unchanged {
             self.add_version(spec, tasks);
@@ -291,13 +291,12 @@ impl Job {
     fn revive(&mut self, spec: &Spec) {
         if spec.role != self.spec().role {
             // The volumes of another role are out of reach.
-            let others = self.instances.extract_if(.., |_, instance| {
+            self.instances.remove_if(|_, instance| {
                 let inherited = instance.pin.as_ref().and_then(|pin| pin.inherited.as_ref());
                 inherited.is_none_or(|volumes| volumes.role != spec.role)
             });
-            self.removed.extend(others.map(|(key, _)| key));
         }
-        self.header = Default::default();
+        *self.header.edit() = Default::default();
     }
 
     fn restart(&mut self, pulls_image: bool, now: Time) -> Result<(), Error> {
@@ -315,7 +314,7 @@ impl Job {
             self.add_version(spec, Tasks::Replace);
         }
         if let Some(image) = image.filter(|_| pulls_image) {
-            self.header.pull = Some(Pull { image, revision: self.header.current.revision });
+            self.header.edit().pull = Some(Pull { image, revision: self.header.current.revision });
             self.pulled_on.clear();
         }
         self.begin_rollout(Goal::Run, now);
@@ -327,7 +326,7 @@ impl Job {
 
     fn start_run(&mut self, now: Time) {
         self.cancel_runs();
-        self.header.awaited_run = Some(self.add_run(now.as_secs(), RunState::Queued));
+        self.header.edit().awaited_run = Some(self.add_run(now.as_secs(), RunState::Queued));
     }
 
     /// Returns whether the tasks of a version with the same definition can stay.
@@ -360,16 +359,17 @@ impl Job {
             spec,
         };
         if let Some(digests) = digests.filter(|_| version.revision == number) {
-            self.header.digests.insert(number, digests);
+            self.header.edit().digests.insert(number, digests);
         }
-        self.header.switch_to(version);
+        self.header.edit().switch_to(version);
         self.plan_canaries(previous_revision);
     }
 
     /// Also scales the version that a failed rollout would restore.
     fn scale(&mut self, count: u32, now: Time) {
         let in_use: Vec<_> = self.header.versions_in_use().map(|version| version.number).collect();
-        for version in self.header.history.iter_mut().chain([&mut self.header.current]) {
+        let header = self.header.edit();
+        for version in header.history.iter_mut().chain([&mut header.current]) {
             if in_use.contains(&version.number) {
                 Arc::make_mut(&mut version.spec).count = count;
             }
@@ -440,7 +440,7 @@ impl Job {
         // The volumes must exist there, so they count as used.
         self.pin_to(index, agent, hostname).used.extend(spec.volume_ids(index));
         if let Some(owner) = self.instances.get_mut(&Key::permanent(index)) {
-            owner.released.remove(hostname);
+            owner.edit().released.remove(hostname);
         }
         self.begin_rollout(self.header.goal, now);
         Ok(())
@@ -456,9 +456,8 @@ impl Job {
         )?;
         for (_, instance) in self.instances.iter_mut().filter(|(key, _)| key.index == index) {
             instance.forget_missing_tasks();
-            instance.pin = None;
-            instance.ambiguous_on.clear();
-            instance.is_changed = true;
+            instance.edit().pin = None;
+            instance.edit().ambiguous_on.clear();
         }
         Ok(())
     }
@@ -468,13 +467,10 @@ impl Job {
         if self.spec().kind != Kind::Service {
             return;
         }
-        for instance in self.instances.values_mut() {
-            for task in &mut instance.tasks {
-                if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
-                    task.is_evicted = true;
-                    instance.is_changed = true;
-                    self.due = now;
-                }
+        for task in self.instances.values_mut().flat_map(Instance::tasks_mut) {
+            if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
+                task.edit().is_evicted = true;
+                self.due = now;
             }
         }
     }

@@ -86,8 +86,10 @@ impl Job {
     /// Records the digest in the status of a task, or of another member of its group.
     pub(crate) fn record_digest(&mut self, name: TaskName<'_>, status: &TaskStatus, now: Time) {
         let Some(instance) = self.instances.get_mut(&name.key) else { return };
-        let mut resolving = instance.tasks.iter_mut().filter(|task| task.resolves_images);
-        let Some(task) = resolving.find(|task| task.id == name.id()) else { return };
+        let Some(task) = instance.tasks_mut().find(|task| task.resolves_images && task.id == name.id())
+        else {
+            return;
+        };
         let digest = labels::value(status.labels.as_ref(), IMAGE_DIGEST_LABEL).filter(|text| is_digest(text));
         let has_started = matches!(status.state(), TaskState::TaskRunning | TaskState::TaskFinished);
         if digest.is_none() && !has_started {
@@ -95,7 +97,7 @@ impl Job {
         }
         if digest.is_none() && status.reason() == Reason::Reconciliation {
             // The status with the digest may be lost, so the others must not wait for it.
-            task.resolves_images = name.member.is_some();
+            task.edit().resolves_images = name.member.is_some();
             self.due = now;
             return;
         }
@@ -103,12 +105,11 @@ impl Job {
         let Some(spec) = self.header.spec_of(revision) else { return };
         let member = spec.members().find(|member| Some(member.name.as_str()) == name.member);
         let image = member.map_or(spec.program(), |member| spec.program_of(member)).image.cloned();
-        let Some((digests, image)) = self.header.digests.get_mut(&revision).zip(image) else { return };
+        let Some((digests, image)) = self.header.digests.get(&revision).zip(image) else { return };
         if names_digest(&image) || digests.contains_key(&image) {
             return;
         }
-        digests.insert(image, digest.map(str::to_owned));
-        self.is_changed = true;
+        self.header.edit().digests.entry(revision).or_default().insert(image, digest.map(str::to_owned));
         self.due = now;
         for instance in self.instances.values_mut() {
             instance.renew_request();

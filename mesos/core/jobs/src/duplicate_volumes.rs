@@ -77,8 +77,7 @@ impl Job {
                 continue;
             };
             let is_news = !found.is_subset(&owner.duplicates_on);
-            owner.duplicates_on = found;
-            owner.is_changed = true;
+            owner.edit().duplicates_on = found;
             has_changed = true;
             if let Some(problem) = self.describe_duplicates(key.index).filter(|_| is_news) {
                 step.warn(format!("job '{}', instance {}: {problem}", self.spec().name, key.index));

@@ -14,7 +14,7 @@ use crate::job::Job;
 use crate::scheduler::Scheduler;
 use crate::state::Entry;
 use crate::step::Step;
-use crate::task::{Phase, Task, TaskName};
+use crate::task::{Phase, StoredTask, Task, TaskName};
 use crate::update::truncated;
 
 const RETRY_DELAY: Duration = Duration::from_secs(2);
@@ -51,7 +51,7 @@ impl Encoded {
     fn of(name: &str, job: Option<&Job>) -> Self {
         let mut tasks = Vec::new();
         for (key, task) in job.into_iter().flat_map(Job::discoverable_tasks) {
-            let Task { id, address, ports, .. } = task;
+            let StoredTask { id, address, ports, .. } = &**task;
             tasks.push(ServiceTask {
                 instance: key.index,
                 task_id: id.clone(),
@@ -92,7 +92,12 @@ impl Task {
     }
 
     fn deliver(&mut self, endpoints: &BTreeMap<String, Encoded>, step: &mut Step) {
-        let delivery = self.delivery.get_or_insert_default();
+        let mut delivery = self.delivery.take().unwrap_or_default();
+        self.send_outdated(&mut delivery, endpoints, step);
+        self.delivery = Some(delivery);
+    }
+
+    fn send_outdated(&self, delivery: &mut Delivery, endpoints: &BTreeMap<String, Encoded>, step: &mut Step) {
         let started_by = self.since + RETRY_DELAY;
         if delivery.report.is_none() && self.phase == Phase::Staging && step.now < started_by {
             // A new executor asks by itself.
@@ -135,9 +140,7 @@ impl Task {
 impl Job {
     pub(crate) fn replace_tasks_with_outdated_files(&mut self, step: &mut Step) {
         for instance in self.instances.values_mut() {
-            for task in
-                instance.tasks.iter_mut().filter(|task| !task.has_outdated_files && !task.is_stopping())
-            {
+            for task in instance.tasks_mut().filter(|task| !task.has_outdated_files && !task.is_stopping()) {
                 let Some(pending) = task.delivery.as_ref().and_then(|delivery| delivery.restart) else {
                     continue;
                 };
@@ -145,8 +148,7 @@ impl Job {
                 step.wake_at(due);
                 if due <= step.now {
                     step.log(format!("replacing task {}, because its files have changed", task.id));
-                    task.has_outdated_files = true;
-                    instance.is_changed = true;
+                    task.edit().has_outdated_files = true;
                 }
             }
         }
@@ -157,7 +159,7 @@ impl Scheduler {
     pub(crate) fn receive_report(&mut self, executor: &str, data: &[u8], now: Time) {
         let Some(name) = TaskName::parse(executor) else { return };
         let instance = self.state.jobs.get_mut(name.job).and_then(|job| job.instances.get_mut(&name.key));
-        let task = instance.and_then(|instance| instance.tasks.iter_mut().find(|task| task.id == executor));
+        let task = instance.and_then(|instance| instance.tasks_mut().find(|task| task.id == executor));
         if let Some((task, report)) = task.zip(Report::decode(data)) {
             task.receive(report, now);
             self.agenda.wake(name.job, now);

@@ -1,6 +1,7 @@
 //! An instance of a job: its tasks, and what it waits for.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -9,6 +10,7 @@ use stout::Time;
 use crate::spec::{Spec, is_default};
 use crate::step::Step;
 use crate::task::{Phase, Task};
+use crate::tracked::Tracked;
 
 /// Identifies an instance within its job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -24,8 +26,9 @@ impl Key {
     }
 }
 
+/// What the log has of an instance.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Instance {
+pub(crate) struct StoredInstance {
     /// The live tasks, oldest first. There are several during an update.
     pub(crate) tasks: Vec<Task>,
     /// The tasks on unreachable agents, oldest first.
@@ -53,7 +56,14 @@ pub(crate) struct Instance {
     /// The agent of a system job's instance, until it is no longer wanted there.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) agent: Option<String>,
-    /// Whether that agent takes no new tasks at the moment.
+}
+
+/// A stored instance, with what only the leader knows about it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct Instance {
+    stored: Tracked<StoredInstance>,
+    /// Whether the agent of a system job's instance takes no new tasks at the moment.
     #[serde(skip)]
     pub(crate) is_on_hold: bool,
     #[serde(skip)]
@@ -61,9 +71,6 @@ pub(crate) struct Instance {
     /// How long its last task was healthy before it failed.
     #[serde(skip)]
     pub(crate) last_uptime: Duration,
-    /// Whether it differs from the log.
-    #[serde(skip)]
-    pub(crate) is_changed: bool,
 }
 
 /// What an instance waits for before its next task can start.
@@ -160,7 +167,39 @@ impl InheritedVolumes {
     }
 }
 
+impl Deref for Instance {
+    type Target = StoredInstance;
+
+    fn deref(&self) -> &StoredInstance {
+        &self.stored
+    }
+}
+
 impl Instance {
+    pub(crate) fn edit(&mut self) -> &mut StoredInstance {
+        self.stored.edit()
+    }
+
+    /// Returns the live tasks, which track their own changes.
+    pub(crate) fn tasks_mut(&mut self) -> impl Iterator<Item = &mut Task> {
+        self.stored.untracked().tasks.iter_mut()
+    }
+
+    /// Also returns the missing ones.
+    pub(crate) fn all_tasks_mut(&mut self) -> impl Iterator<Item = &mut Task> {
+        let StoredInstance { tasks, missing, .. } = self.stored.untracked();
+        tasks.iter_mut().chain(missing.iter_mut().map(|missing| &mut missing.task))
+    }
+
+    /// Returns whether it or one of its tasks has been edited since the last call.
+    pub(crate) fn take_change(&mut self) -> bool {
+        let mut is_changed = self.stored.take_change();
+        for task in self.all_tasks_mut() {
+            is_changed |= task.take_change();
+        }
+        is_changed
+    }
+
     pub(crate) fn is_healthy(&self) -> bool {
         self.tasks.iter().any(Task::is_healthy)
     }
@@ -196,13 +235,12 @@ impl Instance {
         if step.is_holding {
             return;
         }
-        for task in self.tasks.iter_mut().filter(|task| !task.is_stopping() && is_selected(task)) {
+        for task in self.tasks_mut().filter(|task| !task.is_stopping() && is_selected(task)) {
             if task.is_healthy() && !task.ports.is_empty() {
                 task.enter(Phase::Draining, step.now);
             } else {
                 task.kill(step);
             }
-            self.is_changed = true;
         }
     }
 
@@ -216,8 +254,9 @@ impl Instance {
     }
 
     pub(crate) fn forget_missing_tasks(&mut self) {
-        self.is_changed |= !self.missing.is_empty();
-        self.missing.clear();
+        if !self.missing.is_empty() {
+            self.edit().missing.clear();
+        }
     }
 
     /// Keeps one of the selected tasks: the oldest of those that serve, or else the oldest. Duplicates result from
@@ -237,11 +276,10 @@ impl Instance {
         if step.is_holding {
             return;
         }
-        for task in self.tasks.iter_mut().filter(|task| task.phase == Phase::Draining) {
+        for task in self.tasks_mut().filter(|task| task.phase == Phase::Draining) {
             let drained_at = task.since + drain_delay;
             if drained_at <= step.now {
                 task.kill(step);
-                self.is_changed = true;
             } else {
                 step.wake_at(drained_at);
             }
@@ -269,9 +307,10 @@ impl Instance {
     }
 
     pub(crate) fn forget_failures(&mut self) {
-        self.is_changed |= self.failures > 0;
-        self.failures = 0;
-        self.outcome = None;
+        if self.failures > 0 || self.outcome.is_some() {
+            self.edit().failures = 0;
+            self.edit().outcome = None;
+        }
         self.wait = Wait::Nothing;
     }
 }

@@ -8,7 +8,8 @@ use stout::Time;
 
 use crate::change::Volumes;
 use crate::header::{Goal, Header, Version};
-use crate::instance::{Instance, Key};
+use crate::instance::{Instance, Key, StoredInstance};
+use crate::instances::Instances;
 use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
@@ -16,15 +17,12 @@ use crate::shortage::Shortage;
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::{Phase, Task};
+use crate::tracked::Tracked;
 
 #[derive(Debug, Default)]
 pub(crate) struct Job {
-    pub(crate) header: Header,
-    pub(crate) instances: BTreeMap<Key, Instance>,
-    /// Whether the header differs from the log.
-    pub(crate) is_changed: bool,
-    /// The instances whose removal is not in the log yet.
-    pub(crate) removed: Vec<Key>,
+    pub(crate) header: Tracked<Header>,
+    pub(crate) instances: Instances,
     /// When the job must advance next.
     pub(crate) due: Time,
     pub(crate) progress: Progress,
@@ -108,7 +106,7 @@ impl Job {
     }
 
     pub(crate) fn tasks_mut(&mut self) -> impl Iterator<Item = &mut Task> {
-        self.instances.values_mut().flat_map(|instance| &mut instance.tasks)
+        self.instances.values_mut().flat_map(Instance::tasks_mut)
     }
 
     /// Returns the instances of a service that should run.
@@ -134,13 +132,12 @@ impl Job {
         self.rollout_began = now;
         self.correct_future_times(now);
         for instance in self.instances.values_mut() {
-            let missing = instance.missing.iter_mut().map(|missing| &mut missing.task);
-            for task in instance.tasks.iter_mut().chain(missing) {
+            for task in instance.all_tasks_mut() {
                 task.since = now;
                 if let Some(spec) = self.header.spec_of(task.revision)
                     && task.amounts.is_empty()
                 {
-                    task.amounts = crate::launch::amounts(spec);
+                    task.edit().amounts = crate::launch::amounts(spec);
                 }
             }
         }
@@ -166,17 +163,16 @@ impl Job {
         let existing = self.instances.range(Key { run, index: 0 }..Key { run, index: count }).count();
         if existing < count as usize {
             for index in 0..count {
-                self.instances.entry(Key { run, index }).or_default();
+                self.instances.get_or_add(Key { run, index });
             }
         }
     }
 
     /// Removes the selected instances unless they have a task or a volume.
     pub(crate) fn remove_instances(&mut self, is_selected: impl Fn(Key) -> bool) {
-        let unused = self.instances.extract_if(.., |key, instance| {
-            instance.tasks.is_empty() && !instance.remembers_volumes() && is_selected(*key)
+        self.instances.remove_if(|key, instance| {
+            instance.tasks.is_empty() && !instance.remembers_volumes() && is_selected(key)
         });
-        self.removed.extend(unused.map(|(key, _)| key));
     }
 
     /// Returns whether it was purged and its last task has just terminated.
@@ -194,31 +190,28 @@ impl Job {
             volumes: spec.local_volumes().cloned().collect(),
             ..Spec::default()
         };
-        self.header = Header {
+        *self.header.edit() = Header {
             current: Version { spec: Arc::new(spec), ..Version::default() },
             goal: Goal::Remove,
             scheduled_until: now.as_secs(),
             is_purged: true,
             ..Header::default()
         };
-        self.is_changed = true;
         self.remove_instances(|_| true);
         for instance in self.instances.values_mut() {
-            let mut pin = instance.pin.take();
+            let StoredInstance { mut pin, released, released_at_serial, ambiguous_on, .. } =
+                std::mem::take(instance.edit());
             if let Some(pin) = &mut pin {
                 // An operator may now destroy the volumes. If the same agent lacks them, they are created again.
                 pin.used.clear();
             }
-            let released = std::mem::take(&mut instance.released);
-            let ambiguous_on = std::mem::take(&mut instance.ambiguous_on);
-            let released_at_serial = instance.released_at_serial;
-            *instance = Instance {
+            *instance = Instance::default();
+            *instance.edit() = StoredInstance {
                 pin,
                 released,
                 released_at_serial,
                 ambiguous_on,
-                is_changed: true,
-                ..Instance::default()
+                ..StoredInstance::default()
             };
         }
     }

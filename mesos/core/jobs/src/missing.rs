@@ -35,9 +35,9 @@ impl Job {
         let Some(instance) = self.instances.get_mut(&key) else { return };
         task.since = now;
         if instance.missing.len() == MISSING_TASKS_MAX {
-            instance.missing.remove(0);
+            instance.edit().missing.remove(0);
         }
-        instance.missing.push(MissingTask { task, replace_after: Some(delay) });
+        instance.edit().missing.push(MissingTask { task, replace_after: Some(delay) });
     }
 
     /// Treats the tasks about which a new master has been silent for too long as unreachable.
@@ -46,7 +46,7 @@ impl Job {
             return;
         }
         let mut expired = Vec::new();
-        for (key, instance) in &self.instances {
+        for (key, instance) in self.instances.iter() {
             for task in &instance.tasks {
                 let Some(since) = task.unconfirmed_since else { continue };
                 let deadline = since + REREGISTRATION_TIMEOUT;
@@ -70,16 +70,17 @@ impl Job {
     /// Stops waiting for the missing tasks whose delay has passed, so that they get replaced.
     pub(crate) fn give_up_missing_tasks(&mut self, step: &mut Step) {
         let mut given_up = Vec::new();
-        for (key, instance) in &mut self.instances {
-            for missing in &mut instance.missing {
-                let Some(delay) = missing.replace_after else { continue };
-                let deadline = missing.task.since + delay;
-                if deadline <= step.now {
-                    missing.replace_after = None;
-                    instance.is_changed = true;
-                    given_up.push((*key, missing.task.clone()));
-                }
+        for (key, instance) in self.instances.iter_mut() {
+            for position in 0..instance.missing.len() {
+                let MissingTask { task, replace_after: Some(delay) } = &instance.missing[position] else {
+                    continue;
+                };
+                let deadline = task.since + *delay;
                 step.wake_at(deadline);
+                if deadline <= step.now {
+                    given_up.push((*key, task.clone()));
+                    instance.edit().missing[position].replace_after = None;
+                }
             }
         }
         for (key, task) in given_up {
@@ -103,8 +104,7 @@ impl Job {
         if presence == Presence::Missing {
             return Some(Verdict::Accept);
         }
-        let MissingTask { mut task, replace_after } = instance.missing.remove(position);
-        instance.is_changed = true;
+        let MissingTask { mut task, replace_after } = instance.edit().missing.remove(position);
         self.due = now;
         let is_superseded = instance.is_serving() || instance.outcome == Some(Outcome::Succeeded);
         if presence == Presence::Live && (is_superseded || !is_wanted) {
@@ -117,12 +117,12 @@ impl Job {
             return Some(Verdict::Accept);
         }
         if was_given_up && !is_service {
-            instance.failures = instance.failures.saturating_sub(1);
-            instance.outcome = None;
+            instance.edit().failures = instance.failures.saturating_sub(1);
+            instance.edit().outcome = None;
             instance.wait = Wait::Nothing;
         }
         task.since = now;
-        instance.tasks.insert(0, task);
+        instance.edit().tasks.insert(0, task);
         None
     }
 }

@@ -16,7 +16,7 @@ use crate::launch::{self, Definition, Launch};
 use crate::offers::{Offered, Offers};
 use crate::shortage::Misfit;
 use crate::step::Step;
-use crate::task::{Phase, Task, TaskName};
+use crate::task::{Phase, StoredTask, Task, TaskName};
 pub(crate) use search::Target;
 use search::{Search, Urgency};
 
@@ -149,7 +149,7 @@ impl Job {
         let TaskName { key, .. } = name;
         let Version { spec, revision, .. } = &definition.version;
         offered.create_volumes(&claim);
-        let task = Task {
+        let stored = StoredTask {
             id: name.id(),
             agent: offered.agent.clone(),
             hostname: offered.hostname.clone(),
@@ -165,10 +165,10 @@ impl Job {
             resolves_images: self.header.lacks_digests(&definition.version),
             referenced_jobs: definition.referenced_jobs.clone(),
             phase: Phase::Staging,
-            since: now,
-            is_last_resort: self.launch_failures.count(&offered.agent) > 0,
-            ..Task::default()
+            ..StoredTask::default()
         };
+        let mut task = Task::new(stored, now);
+        task.is_last_resort = self.launch_failures.count(&offered.agent) > 0;
         let launch = Launch {
             definition,
             framework_id,
@@ -182,11 +182,10 @@ impl Job {
         if spec.has_local_volumes() {
             self.pin_to(key.index, &task.agent, &task.hostname);
         }
-        let instance = self.instances.entry(key).or_default();
+        let instance = self.instances.get_or_add(key);
         // Most instances never have a second task, and the default capacity is four.
-        instance.tasks.reserve_exact(1);
-        instance.tasks.push(task);
+        instance.edit().tasks.reserve_exact(1);
+        instance.edit().tasks.push(task);
         instance.wait = Wait::Nothing;
-        instance.is_changed = true;
     }
 }

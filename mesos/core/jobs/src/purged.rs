@@ -32,9 +32,9 @@ impl Job {
     fn forget_destroyed_volumes(&mut self, inventory: &Inventory) -> bool {
         let spec = &self.header.current.spec;
         let mut has_forgotten = false;
-        for (key, instance) in &mut self.instances {
+        for (key, instance) in self.instances.iter_mut() {
             let prefix = format!("{}.{}.", spec.name, key.index);
-            let destroyed = instance.pin.take_if(|pin| {
+            let is_destroyed = instance.pin.as_ref().is_some_and(|pin| {
                 let role = pin.inherited.as_ref().map_or(&spec.role, |volumes| &volumes.role);
                 let mut holders = inventory.volumes_with_prefix(role, &prefix).map(|(_, agent)| agent);
                 let is_host_known = match inventory.absent_agent(&pin.agent) {
@@ -44,8 +44,10 @@ impl Job {
                 };
                 is_host_known && holders.all(|agent| inventory.hostname(agent) != pin.hostname)
             });
-            instance.is_changed |= destroyed.is_some();
-            has_forgotten |= destroyed.is_some();
+            if is_destroyed {
+                instance.edit().pin = None;
+                has_forgotten = true;
+            }
         }
         self.remove_instances(|_| true);
         has_forgotten

@@ -98,7 +98,7 @@ enum Failure {
 
 impl Job {
     pub(crate) fn begin_rollout(&mut self, goal: Goal, now: Time) {
-        let header = &mut self.header;
+        let header = self.header.edit();
         if header.goal != goal {
             header.scheduled_until = header.scheduled_until.max(now.as_secs());
         }
@@ -112,7 +112,6 @@ impl Job {
         header.rollout = Rollout { id: header.rollout.id + 1, ..Rollout::default() };
         header.rollback_cause = None;
         header.awaited_run = None;
-        self.is_changed = true;
         self.due = now;
         self.rollout_began = now;
         self.repair = None;
@@ -138,7 +137,7 @@ impl Job {
             return;
         }
         let has_instances = self.count() > 0;
-        let header = &mut self.header;
+        let header = self.header.edit();
         let cause = error.as_ref().map(|error| format!(": {error:?}")).unwrap_or_default();
         step.log(format!(
             "rollout {} of job '{}': {state:?}{cause}",
@@ -149,7 +148,6 @@ impl Job {
         }
         header.rollout.state = state;
         header.rollout.error = error;
-        self.is_changed = true;
     }
 
     /// Fails or rolls back a service's rollout if too many tasks have failed, or none gets ready.
@@ -190,11 +188,11 @@ impl Job {
         }
         let current = &self.header.current;
         let may_roll_back = current.spec.update.auto_rollback && !current.is_stable;
-        match self.header.last_stable() {
+        match self.header.last_stable().cloned() {
             Some(stable) if may_roll_back && stable.revision != current.revision => {
-                self.header.switch_to(stable.clone());
-                self.header.rollback_cause = Some(error.clone());
-                self.header.canaries = None;
+                self.header.edit().switch_to(stable);
+                self.header.edit().rollback_cause = Some(error.clone());
+                self.header.edit().canaries = None;
                 self.start_over(step.now);
                 self.set_rollout(RolloutState::RollingBack, Some(error), step);
                 step.repeat();

@@ -90,7 +90,7 @@ impl Job {
     /// Returns the old tasks that are stopping, or could be stopped.
     fn blockers(&self) -> Vec<Blocker> {
         let mut blockers = Vec::new();
-        for (key, instance) in &self.instances {
+        for (key, instance) in self.instances.iter() {
             let Some(pending_since) = instance.pending_since() else { continue };
             if self.volume_conflict(key.index, self.spec()).is_some() {
                 continue;

@@ -232,7 +232,7 @@ impl Job {
         let mut free_slots = pass.spec.parallel(self.count()).saturating_sub(unsettled);
         let baseline = Pass::of_baseline(self, step);
         let extent = self.extent();
-        for (key, instance) in &mut self.instances {
+        for (key, instance) in self.instances.iter_mut() {
             if extent.standing(*key, instance) != Standing::Wanted {
                 continue;
             }
@@ -257,7 +257,7 @@ impl Job {
             Extent::EachAgent => 0,
         };
         let mut stand_ins = Vec::new();
-        for (key, instance) in &mut self.instances {
+        for (key, instance) in self.instances.iter_mut() {
             if extent.standing(*key, instance) != Standing::Surplus {
                 continue;
             }
@@ -277,15 +277,18 @@ impl Job {
 
     fn forget_old_failures(&mut self, pass: &Pass, step: &mut Step) {
         let baseline = Pass::of_baseline(self, step);
-        for (key, instance) in &mut self.instances {
+        for (key, instance) in self.instances.iter_mut() {
             if instance.failures == 0 && !self.header.current.is_unproven {
                 continue;
             }
             let baseline = baseline.as_ref().filter(|_| !pass.is_canary(*key));
             if baseline.unwrap_or(pass).has_current_task_that_served(instance, RECOVERY_TIME) {
-                instance.is_changed |= instance.failures > 0;
-                instance.failures = 0;
-                self.is_changed |= baseline.is_none() && std::mem::take(&mut self.header.current.is_unproven);
+                if instance.failures > 0 {
+                    instance.edit().failures = 0;
+                }
+                if baseline.is_none() && self.header.current.is_unproven {
+                    self.header.edit().current.is_unproven = false;
+                }
             }
             for task in instance.tasks.iter().filter(|task| task.is_healthy()) {
                 step.wake_at(task.since + RECOVERY_TIME);

@@ -11,6 +11,7 @@ use crate::header::Header;
 use crate::instance::{Instance, Key};
 use crate::job::Job;
 use crate::spec::is_default;
+use crate::tracked::Tracked;
 
 /// All jobs, as the log describes them.
 #[derive(Debug, Default)]
@@ -101,15 +102,10 @@ impl Entry {
 
     /// Adds the parts of a job that differ from the log.
     pub(crate) fn add_changes(&mut self, name: &str, job: &mut Job) {
-        if std::mem::take(&mut job.is_changed) {
+        if job.header.take_change() {
             self.0.push(Record::Job(name.to_owned(), job.header.to_stored()));
         }
-        let mut instances: Vec<_> = job.removed.drain(..).map(|key| (key, None)).collect();
-        for (key, instance) in &mut job.instances {
-            if std::mem::take(&mut instance.is_changed) {
-                instances.push((*key, Some(instance.clone())));
-            }
-        }
+        let instances = job.instances.take_changes();
         if !instances.is_empty() {
             self.0.push(Record::Instances(name.to_owned(), instances));
         }
@@ -132,16 +128,10 @@ impl State {
                 Record::Identity(identity) => self.identity = identity,
                 Record::Job(name, header) => {
                     self.newer_records.note(&name, &header);
-                    self.jobs.entry(name).or_default().header = Header::from_stored(*header);
+                    self.jobs.entry(name).or_default().header = Tracked::new(Header::from_stored(*header));
                 }
-                Record::Instances(name, changed) => {
-                    let instances = &mut self.jobs.entry(name).or_default().instances;
-                    for (key, instance) in changed {
-                        match instance {
-                            Some(instance) => instances.insert(key, instance),
-                            None => instances.remove(&key),
-                        };
-                    }
+                Record::Instances(name, changes) => {
+                    self.jobs.entry(name).or_default().instances.replay(changes)
                 }
                 Record::Removed(name) => {
                     self.jobs.remove(&name);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::header::Goal;
-use crate::instance::{Instance, Key, Wait};
+use crate::instance::{Key, Wait};
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::step::Step;
@@ -46,8 +46,7 @@ impl Job {
             // Adoption can combine the instances of different logs.
             instance.stop(|task| task.agent != id, step);
             if is_excluded || is_abandoned || !assigned.insert(id) {
-                instance.agent = None;
-                instance.is_changed = true;
+                instance.edit().agent = None;
             } else if instance.is_on_hold {
                 instance.wait = Wait::Nothing;
             }
@@ -69,8 +68,7 @@ impl Job {
             while self.instances.contains_key(&Key::permanent(index)) {
                 index += 1;
             }
-            let instance = Instance { agent: Some(id.clone()), is_changed: true, ..Instance::default() };
-            self.instances.insert(Key::permanent(index), instance);
+            self.instances.get_or_add(Key::permanent(index)).edit().agent = Some(id.clone());
         }
     }
 }

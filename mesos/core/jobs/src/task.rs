@@ -1,6 +1,7 @@
 //! A task of an instance.
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 use std::time::Duration;
 
 use mesos_api::v1::{CheckStatusInfo, TaskState, TaskStatus};
@@ -11,6 +12,7 @@ use crate::files::Delivery;
 use crate::instance::Key;
 use crate::spec::is_default;
 use crate::step::Step;
+use crate::tracked::Tracked;
 
 /// The parts of a task's ID: `JOB.INDEX.SERIAL`, followed by `.run-NUMBER` unless it is a service's. An init step
 /// or a sidecar adds `.NAME`.
@@ -46,9 +48,9 @@ impl<'a> TaskName<'a> {
     }
 }
 
-/// Times are not stored, because the next leader has another clock.
+/// What the log has of a task. Times are not stored, because the next leader has another clock.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Task {
+pub(crate) struct StoredTask {
     pub(crate) id: String,
     pub(crate) agent: String,
     pub(crate) hostname: String,
@@ -79,11 +81,18 @@ pub(crate) struct Task {
     /// Whether it must be replaced because one of those files has changed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) has_outdated_files: bool,
-    #[serde(skip)]
-    pub(crate) delivery: Option<Box<Delivery>>,
     /// Whether it must move to another agent.
     pub(crate) is_evicted: bool,
     pub(crate) phase: Phase,
+}
+
+/// A stored task, with what only the leader knows about it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct Task {
+    stored: Tracked<StoredTask>,
+    #[serde(skip)]
+    pub(crate) delivery: Option<Box<Delivery>>,
     /// When it entered the phase, or when this leader took over.
     #[serde(skip)]
     pub(crate) since: Time,
@@ -136,7 +145,27 @@ impl Presence {
     }
 }
 
+impl Deref for Task {
+    type Target = StoredTask;
+
+    fn deref(&self) -> &StoredTask {
+        &self.stored
+    }
+}
+
 impl Task {
+    pub(crate) fn new(stored: StoredTask, now: Time) -> Self {
+        Self { stored: Tracked::new(stored), since: now, ..Self::default() }
+    }
+
+    pub(crate) fn edit(&mut self) -> &mut StoredTask {
+        self.stored.edit()
+    }
+
+    pub(crate) fn take_change(&mut self) -> bool {
+        self.stored.take_change()
+    }
+
     pub(crate) fn is_healthy(&self) -> bool {
         self.phase == Phase::Healthy
     }
@@ -190,7 +219,7 @@ impl Task {
     }
 
     pub(crate) fn enter(&mut self, phase: Phase, now: Time) {
-        self.phase = phase;
+        self.edit().phase = phase;
         self.since = now;
     }
 

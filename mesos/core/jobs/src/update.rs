@@ -92,11 +92,11 @@ impl Job {
         match Presence::of(status) {
             Presence::Live => return self.update_live_task(key, position, status, now),
             Presence::Missing => {
-                let task = instance.tasks.remove(position);
+                let task = instance.edit().tasks.remove(position);
                 self.lose_task(key, task, status, now);
             }
             Presence::Terminated => {
-                let task = instance.tasks.remove(position);
+                let task = instance.edit().tasks.remove(position);
                 self.record_exit(key, &task, status, now);
                 self.apply_restart_policy(key, &task, Cause::of(&task, status), now);
             }
@@ -106,7 +106,7 @@ impl Job {
 
     fn update_live_task(&mut self, key: Key, position: usize, status: &TaskStatus, now: Time) -> Verdict {
         let Some(instance) = self.instances.get_mut(&key) else { return Verdict::Unknown };
-        let task = &mut instance.tasks[position];
+        let Some(task) = instance.tasks_mut().nth(position) else { return Verdict::Unknown };
         if task.unconfirmed_since.take().is_some() {
             self.due = now;
         }
@@ -123,7 +123,6 @@ impl Job {
         let phase = task.phase_after(status);
         if phase != task.phase {
             task.enter(phase, now);
-            instance.is_changed = true;
             self.due = now;
             let task = task.clone();
             self.record_start(key, &task);
@@ -138,22 +137,21 @@ impl Job {
             self.pulled_on.insert(task.agent.clone());
         }
         if let Some(owner) = self.instances.get_mut(&Key::permanent(key.index))
-            && let Some(pin) = &mut owner.pin
+            && owner.pin.is_some()
+            && let Some(pin) = &mut owner.edit().pin
         {
             pin.used.extend(task.volumes.iter().cloned());
-            owner.is_changed = true;
         }
     }
 
     pub(crate) fn record_exit(&mut self, key: Key, task: &Task, status: &TaskStatus, now: Time) {
         let Some(instance) = self.instances.get_mut(&key) else { return };
-        instance.is_changed = true;
         instance.renew_request();
         self.due = now;
         // The end of a replaced task must not hide that of a failed one.
         if !task.is_stopping() || instance.tasks.is_empty() {
             let label = |key| labels::value(status.labels.as_ref(), key);
-            instance.last_exit = Some(Exit {
+            instance.edit().last_exit = Some(Exit {
                 code: label(EXIT_CODE_LABEL).and_then(|code| code.parse().ok()),
                 failed_member: label(FAILED_MEMBER_LABEL).map(|name| truncated(name).to_owned()),
                 ..Exit::new(task, describe(task, status))
@@ -172,8 +170,8 @@ impl Job {
             Cause::External if self.is_service() => {}
             Cause::Finished if !self.is_service() => {
                 let Some(instance) = self.instances.get_mut(&key) else { return };
-                instance.outcome = Some(Outcome::Succeeded);
-                instance.failures = 0;
+                instance.edit().outcome = Some(Outcome::Succeeded);
+                instance.edit().failures = 0;
             }
             Cause::External | Cause::Finished | Cause::Failed => {
                 if let Some(instance) = self.instances.get_mut(&key).filter(|_| task.is_healthy()) {
@@ -212,7 +210,7 @@ impl Job {
         let is_awaited = self.is_service() || self.awaited_run() == Some(key.run);
         let container = exit.and_then(|exit| exit.failed_member.clone());
         if self.is_part_of_rollout(key) && is_awaited {
-            self.header.rollout.failed_task = Some(FailedTask {
+            self.header.edit().rollout.failed_task = Some(FailedTask {
                 instance: key.index,
                 task_id: task.id.clone(),
                 has_started: cause != Cause::LaunchFailed
@@ -220,7 +218,6 @@ impl Job {
                 container,
                 message: exit.map(|exit| exit.message.clone()).unwrap_or_default(),
             });
-            self.is_changed = true;
         }
     }
 
@@ -229,16 +226,15 @@ impl Job {
         let default_retries = if self.is_service() { u32::MAX } else { 0 };
         let retries = self.header.version_of(key).spec.restart.retries.unwrap_or(default_retries);
         let Some(instance) = self.instances.get_mut(&key) else { return };
-        instance.failures = instance.failures.saturating_add(1);
+        instance.edit().failures = instance.failures.saturating_add(1);
         let failures = instance.failures;
         if failures > retries {
-            instance.outcome = Some(Outcome::Failed);
+            instance.edit().outcome = Some(Outcome::Failed);
         } else {
             self.delay_next_task(key, failures, now);
         }
         if self.is_part_of_rollout(key) {
-            self.header.rollout.failures += 1;
-            self.is_changed = true;
+            self.header.edit().rollout.failures += 1;
         }
         if self.is_service() && failures >= self.spec().update.max_failures {
             self.revoke_unproven_version();
@@ -251,8 +247,7 @@ impl Job {
         let has_fallback =
             self.header.last_stable().is_some_and(|stable| stable.revision != current.revision);
         if current.is_stable && current.is_unproven && has_fallback {
-            self.header.current.is_stable = false;
-            self.is_changed = true;
+            self.header.edit().current.is_stable = false;
         }
     }
 

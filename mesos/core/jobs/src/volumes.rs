@@ -41,11 +41,10 @@ impl Job {
 
     /// Records the agent of an instance's local volumes, and returns the record.
     pub(crate) fn pin_to(&mut self, index: u32, agent: &str, hostname: &str) -> &mut Pin {
-        let owner = self.instances.entry(Key::permanent(index)).or_default();
+        let owner = self.instances.get_or_add(Key::permanent(index)).edit();
         owner.ambiguous_on.clear();
         owner.duplicates_on.remove(hostname);
         let used = owner.pin.take().map(|pin| pin.used).unwrap_or_default();
-        owner.is_changed = true;
         owner.pin.insert(Pin {
             agent: agent.to_owned(),
             hostname: hostname.to_owned(),
@@ -56,22 +55,20 @@ impl Job {
 
     /// Marks an instance's volumes on a host as stale, with their tasks up to a serial number.
     pub(crate) fn release_host(&mut self, index: u32, hostname: String, serial: u64) {
-        let owner = self.instances.entry(Key::permanent(index)).or_default();
+        let owner = self.instances.get_or_add(Key::permanent(index)).edit();
         owner.duplicates_on.remove(&hostname);
         owner.released.insert(hostname);
         owner.released_at_serial = owner.released_at_serial.max(Some(serial));
-        owner.is_changed = true;
     }
 
     /// Takes the tasks that use other volumes than the instance's out of discovery, after which they are killed.
     pub(crate) fn retire_tasks_elsewhere(&mut self, index: u32, agent: &str, now: Time) {
         for (_, instance) in self.instances.iter_mut().filter(|(key, _)| key.index == index) {
             let is_elsewhere = |task: &Task| task.agent != agent && !task.volumes.is_empty();
-            for task in instance.tasks.iter_mut().filter(|task| is_elsewhere(task) && !task.is_stopping()) {
+            for task in instance.tasks_mut().filter(|task| is_elsewhere(task) && !task.is_stopping()) {
                 task.enter(Phase::Draining, now);
             }
-            instance.missing.retain(|missing| !is_elsewhere(&missing.task));
-            instance.is_changed = true;
+            instance.edit().missing.retain(|missing| !is_elsewhere(&missing.task));
         }
     }
 
@@ -154,7 +151,7 @@ impl Job {
             return;
         }
         let mut found = Vec::new();
-        for (key, instance) in &self.instances {
+        for (key, instance) in self.instances.iter() {
             let is_current = instance.pending_since().is_some_and(|since| inventory.is_current(since, now));
             let is_known =
                 self.instances.get(&Key::permanent(key.index)).is_some_and(Instance::remembers_volumes);
@@ -168,9 +165,8 @@ impl Job {
                     self.pin_to(index, &agent, inventory.hostname(&agent));
                 }
                 Home::Ambiguous(hostnames) => {
-                    let owner = self.instances.entry(Key::permanent(index)).or_default();
+                    let owner = self.instances.get_or_add(Key::permanent(index)).edit();
                     owner.ambiguous_on = hostnames;
-                    owner.is_changed = true;
                 }
                 Home::Nowhere | Home::OtherVolumes(_) | Home::PossiblyAbsent => {}
             }
@@ -186,8 +182,10 @@ impl Job {
     /// Records that the operator has accepted other volumes than the inherited ones.
     pub(crate) fn forget_inherited_volumes(&mut self) {
         for instance in self.instances.values_mut() {
-            if let Some(pin) = &mut instance.pin {
-                instance.is_changed |= pin.inherited.take().is_some();
+            if instance.pin.as_ref().is_some_and(|pin| pin.inherited.is_some())
+                && let Some(pin) = &mut instance.edit().pin
+            {
+                pin.inherited = None;
             }
         }
     }
