@@ -55,16 +55,36 @@ fn parse_timeout(text: &str) -> Option<Duration> {
     unit.checked_mul(digits.parse().ok()?)
 }
 
+/// Which calls in flight must end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Ending {
+    Nothing,
+    /// Those that wait for a message of a stream, in either direction.
+    Streams,
+    AllCalls,
+}
+
 /// The outermost service of a server.
 #[derive(Clone)]
 pub(crate) struct Incoming {
     pub(crate) service: BoxService,
     pub(crate) clock: Clock,
-    /// Changes, or loses its sender, when the calls in flight must end.
-    pub(crate) closed: Option<watch::Receiver<bool>>,
+    pub(crate) ending: Option<watch::Receiver<Ending>>,
 }
 
 impl Incoming {
+    fn until(&self, wanted: Ending) -> BoxFuture<()> {
+        let ending = self.ending.clone();
+        Box::pin(async move {
+            if let Some(mut ending) = ending
+                && ending.wait_for(|ending| *ending >= wanted).await.is_ok()
+            {
+                return;
+            }
+            pending().await
+        })
+    }
+
     pub(crate) fn respond(&self, mut request: Request<Body>) -> BoxFuture<Response<Body>> {
         let header = |name: &str| request.headers().get(name)?.to_str().ok();
         let context = header(TRACEPARENT).and_then(|text| text.parse::<TraceContext>().ok());
@@ -72,8 +92,11 @@ impl Incoming {
             let deadline = Deadline { clock: self.clock.clone(), received: self.clock.now(), timeout };
             request.extensions_mut().insert(deadline);
         }
+        let request =
+            request.map(|body| Body::new(RequestStream { body, ended: self.until(Ending::Streams) }));
         let mut call = self.service.clone().oneshot(request);
-        let mut closed = until_closed(self.closed.clone());
+        let mut closed = self.until(Ending::AllCalls);
+        let streams_ended = self.until(Ending::Streams);
         Box::pin(async move {
             let response = poll_fn(|cx| {
                 let polled = match context {
@@ -87,7 +110,7 @@ impl Incoming {
             });
             match response.await {
                 Ok(response) => {
-                    response.map(|body| Body::new(Closing { body, closed: Some(closed), frames: 0 }))
+                    response.map(|body| Body::new(Closing { body, closed: Some(streams_ended), frames: 0 }))
                 }
                 Err(status) => status.into_http(),
             }
@@ -110,17 +133,39 @@ impl Service<Request<Body>> for Incoming {
     }
 }
 
-fn until_closed(closed: Option<watch::Receiver<bool>>) -> BoxFuture<()> {
-    Box::pin(async {
-        match closed {
-            Some(mut closed) => drop(closed.wait_for(|closed| *closed).await),
-            None => pending().await,
-        }
-    })
-}
-
 fn shut_down() -> Status {
     Status::unavailable("the server has shut down")
+}
+
+/// A request stream that fails with `UNAVAILABLE` when the server closes, instead of waiting for the client.
+struct RequestStream {
+    body: Body,
+    ended: BoxFuture<()>,
+}
+
+impl http_body::Body for RequestStream {
+    type Data = Bytes;
+    type Error = Status;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
+        let polled = Pin::new(&mut self.body).poll_frame(cx);
+        if polled.is_ready() || self.ended.as_mut().poll(cx).is_pending() {
+            return polled;
+        }
+        self.body = Body::empty();
+        Poll::Ready(Some(Err(shut_down())))
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.size_hint()
+    }
 }
 
 /// A response stream that ends with `UNAVAILABLE` when the server closes.

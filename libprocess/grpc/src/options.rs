@@ -39,7 +39,8 @@ impl Default for CallOptions {
 
 impl CallOptions {
     /// Returns the options for a call that is made in order to serve `request`, which a [`Server`](crate::Server) has
-    /// received. The call gets the time that is left now until the request's deadline, and its trace context.
+    /// received. The call gets the time that is left now until the request's deadline, and its trace context. If
+    /// the request has no deadline, the call gets the default one.
     #[must_use]
     #[doc(alias = "propagate")]
     pub fn from_request<T>(request: &tonic::Request<T>) -> Self {

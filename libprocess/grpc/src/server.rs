@@ -25,7 +25,7 @@ use tracing::{debug, warn};
 use self::connection::TcpConnection;
 use crate::Channel;
 use crate::error::ServerError;
-use crate::incoming::Incoming;
+use crate::incoming::{Ending, Incoming};
 use crate::keepalive::{self, Keepalive};
 use crate::routes::sealed::IntoResponse;
 use crate::routes::{BoxService, Route, Routes, ServiceResponse, Services};
@@ -47,7 +47,8 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A server for tonic-generated services. It runs until [`shutdown`](Server::shutdown) is called or its node
-/// shuts down. Calls that are still open then end with `UNAVAILABLE`.
+/// shuts down. Open streams then end with `UNAVAILABLE`. A unary call can outlast the node, so call `shutdown` first to
+/// wait for those.
 pub struct Server {
     address: Option<SocketAddr>,
     path: Option<PathBuf>,
@@ -57,17 +58,17 @@ pub struct Server {
 
 struct Serving {
     /// Ends the calls in flight.
-    close: watch::Sender<bool>,
+    close: watch::Sender<Ending>,
     /// Loses its sender when all connections have closed.
     served: watch::Receiver<()>,
 }
 
-/// Ends the calls in flight when the server's task is dropped.
-struct CloseOnDrop(watch::Sender<bool>);
+/// Ends the open streams when the server's task is dropped.
+struct CloseOnDrop(watch::Sender<Ending>);
 
 impl Drop for CloseOnDrop {
     fn drop(&mut self) {
-        self.0.send_replace(true);
+        self.0.send_modify(|ending| *ending = Ending::Streams.max(*ending));
     }
 }
 
@@ -129,7 +130,7 @@ impl Server {
         let Serving { close, served } = &mut self.serving;
         if tokio::time::timeout(timeout, served.changed()).await.is_err() {
             warn!(?timeout, "gRPC server shutdown timed out; ending the calls in flight");
-            close.send_replace(true);
+            close.send_replace(Ending::AllCalls);
             // A client that does not read keeps its connection.
             let _ = tokio::time::timeout(CLOSE_TIMEOUT, served.changed()).await;
         }
@@ -212,10 +213,10 @@ impl ServerBuilder {
         Channel::in_memory(crate::in_memory::channel(node, self.service(node, None)))
     }
 
-    fn service(&mut self, node: &Node, closed: Option<watch::Receiver<bool>>) -> Incoming {
+    fn service(&mut self, node: &Node, ending: Option<watch::Receiver<Ending>>) -> Incoming {
         let routes = BoxService::new(std::mem::take(&mut self.routes).map_err(Into::into));
         let service = self.layers.drain(..).rev().fold(routes, |inner, layer| layer(Services(inner)));
-        Incoming { service, clock: node.clock().clone(), closed }
+        Incoming { service, clock: node.clock().clone(), ending }
     }
 
     /// Adds the gRPC health checking service, which reports the server as a whole as serving while it is
@@ -304,8 +305,8 @@ where
     C: tokio::io::AsyncRead + tokio::io::AsyncWrite + Connected + Unpin + Send + 'static,
 {
     let (serving, served) = watch::channel(());
-    let (close, closed) = watch::channel(false);
-    let service = builder.service(node, Some(closed));
+    let (close, ending) = watch::channel(Ending::Nothing);
+    let service = builder.service(node, Some(ending));
     let close_on_drop = CloseOnDrop(close.clone());
     node.run(async move {
         let _close_on_drop = close_on_drop;

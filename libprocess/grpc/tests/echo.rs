@@ -2,9 +2,11 @@
 
 use std::convert::Infallible;
 use std::pin::Pin;
+use std::sync::LazyLock;
 use std::task::{Context, Poll};
 
 use libprocess_grpc::{CallOptions, Channel, Code, Runtime, Status, Streaming};
+use tokio::sync::Barrier;
 use tokio_stream::StreamExt;
 use tonic::body::Body;
 use tonic::codec::CompressionEncoding::Gzip;
@@ -25,8 +27,15 @@ impl NamedService for Echo {
     const NAME: &'static str = "test.Echo";
 }
 
+/// Meeting points of a test with the call that has the text `gated`: when it has arrived, and before it replies.
+pub(crate) static GATE: LazyLock<Barrier> = LazyLock::new(|| Barrier::new(2));
+
 /// Replies with the text, or with the header that `header:NAME` names.
 async fn unary(request: Request<String>) -> Result<Response<String>, Status> {
+    if request.get_ref() == "gated" {
+        GATE.wait().await;
+        GATE.wait().await;
+    }
     let Some(name) = request.get_ref().strip_prefix("header:") else {
         return Ok(Response::new(request.into_inner()));
     };

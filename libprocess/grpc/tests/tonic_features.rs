@@ -15,7 +15,7 @@ use tonic_reflection::pb::v1::ServerReflectionRequest;
 use tonic_reflection::pb::v1::server_reflection_client::ServerReflectionClient;
 use tonic_reflection::pb::v1::server_reflection_request::MessageRequest;
 
-use crate::echo::{Echo, REQUEST_BYTES_MAX, chat, check_all_kinds, say};
+use crate::echo::{Echo, GATE, REQUEST_BYTES_MAX, chat, check_all_kinds, say};
 use crate::support::{Seen, World};
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -136,6 +136,20 @@ async fn streams_end_when_the_server_or_its_node_shuts_down() {
         let status = replies.message().await.unwrap_err();
         assert_eq!((status.code(), status.message()), (Code::Unavailable, "the server has shut down"));
     }
+}
+
+#[tokio::test]
+async fn unary_call_in_flight_outlasts_the_node() {
+    let client = Runtime::new(&Node::builder().local_only().start().await.unwrap());
+    let Served { node, server, channel, .. } = serve(echo()).await;
+    let shutdown = async {
+        GATE.wait().await;
+        assert!(node.shutdown_gracefully(MINUTE).await);
+        drop(server);
+        GATE.wait().await;
+    };
+    let (reply, ()) = tokio::join!(say(&client, &channel, "gated", patient()), shutdown);
+    assert_eq!(reply.as_deref(), Ok("gated"));
 }
 
 #[tokio::test]
