@@ -39,7 +39,8 @@
 //! # Many stops at once
 //!
 //! At first, 256 actors stop at a time. That number grows while their stops are fast, and shrinks while they wait for each
-//! other, as for a database connection. An idle actor keeps handling messages until its turn comes. The
+//! other, as for a database connection. In a shutdown, all begin once none gets ahead or half of the time is up.
+//! An idle actor keeps handling messages until its turn comes. The
 //! [guide](crate::guide::keyed_state) shows how to load and save state.
 //!
 //! # Failed starts
@@ -128,7 +129,8 @@ impl<K: Key, P: Process> Keyed<K, P> {
         self.0.managed.active()
     }
 
-    /// Stops the actor of a key gracefully, after the messages that are queued now. Later messages go to a successor.
+    /// Stops the actor of a key gracefully, after the messages that are queued now. Later messages go to a successor,
+    /// unless the actor must [wait for its turn](self#many-stops-at-once) and handles them meanwhile.
     ///
     /// The future completes when the actor has exited, or at once if the key has none. It fails if the actor has not
     /// completed [`on_stop`](Process::on_stop).
@@ -158,8 +160,8 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
     /// them.
     ///
     /// By default, both are cut off after five seconds without progress. The stop of an actor makes progress while
-    /// stops that began before it complete, so it can wait behind them for a store. Since concurrent stops may
-    /// take turns at a store, each of them adds five seconds, up to five minutes in all.
+    /// stops that began before it complete, so it can wait behind them for a store. Concurrent stops may also
+    /// take turns at a store: while any of their hooks gets ahead, each adds five seconds, up to five minutes.
     pub fn shutdown(mut self, shutdown: Shutdown) -> Self {
         self.settings.shutdown = Some(shutdown);
         self
@@ -174,7 +176,7 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
 
     /// Limits the number of actors, to at least one. To make room, the idle actor that was used least recently is
     /// stopped gracefully. While none is idle, the messages of other keys wait, so a handler that asks another key
-    /// should use a timeout.
+    /// should use a timeout. A key that the `on_stop` of another asks starts even beyond the limit.
     #[doc(alias("lru", "evict", "capacity"))]
     pub fn max_active(mut self, actors: usize) -> Self {
         self.settings.workers_max = Some(actors.max(1));
@@ -225,7 +227,8 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
 
     /// Like [`KeyedBuilder::spawn`], but also returns a child for a [supervisor](crate::supervision) on `node`. The
     /// actors then start after the children before it, such as a database connection, and stop before them. While the
-    /// supervisor restarts them, messages wait and subscriptions stay.
+    /// supervisor restarts them, messages wait and subscriptions stay. Only the asks of the stop hooks for which that restart
+    /// waits are rejected.
     pub fn supervised(self, node: &Node, name: &str) -> (Keyed<K, P>, ChildSpec<impl Process + use<K, P>>) {
         let keyed = self.build(node);
         let child = keyed.0.managed.child_spec(name, None);

@@ -221,8 +221,7 @@ fn poll_handler(
     identity: usize,
     poll: &mut dyn FnMut() -> Poll<Result<(), Failure>>,
 ) -> Poll<Result<(), Failure>> {
-    let _starting =
-        actor.transitions().filter(|_| actor.lifecycle.stage() < Stage::Running).map(lineage::enter);
+    let _hook = actor.transitions().and_then(|it| lineage::enter(it, actor.lifecycle.stage()));
     let has_tokio_budget = actor.node.runtime().has_tokio_budget();
     let polled = waits::in_handler(&actor.lifecycle, identity, || {
         with_budget(has_tokio_budget, || {
@@ -234,7 +233,7 @@ fn poll_handler(
     } else if let Some(transitions) = actor.transitions() {
         match actor.lifecycle.stage() {
             Stage::New | Stage::Initializing | Stage::Starting => transitions.note_waiting(),
-            _ if actor.lifecycle.is_ending() => transitions.note_stopping(),
+            _ if actor.lifecycle.is_ending() => transitions.note_stop_waits(),
             Stage::Running | Stage::Stopping | Stage::Stopped => {}
         }
     }

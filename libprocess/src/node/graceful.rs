@@ -7,11 +7,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use libprocess_stout::Time;
+use parking_lot::Mutex;
 use tokio::sync::watch;
 use tracing::warn;
 
 use super::{Node, sort};
-use crate::Upid;
 use crate::future::take_abandoned_reply;
 use crate::pid::AnyProcess;
 
@@ -21,6 +21,9 @@ const DRAIN_PASSES_MAX: usize = 16;
 /// How long a terminated actor may take to exit before it counts as stuck in a handler.
 const STUCK_AFTER: Duration = Duration::from_secs(1);
 
+/// Keeps the deadline of a shutdown without a limit within the range of a time.
+const DEADLINE_MAX: Duration = Duration::from_secs(365 * 24 * 3600);
+
 #[derive(Default)]
 pub(super) struct Drain {
     /// Holds `true` once the node is draining. Each [`InFlight`] holds a receiver.
@@ -29,6 +32,7 @@ pub(super) struct Drain {
     replies: watch::Sender<bool>,
     /// Whether a reply, a kept message or the stop of an actor has been abandoned since then.
     has_abandoned_work: AtomicBool,
+    stop_deadline: Mutex<Option<Time>>,
 }
 
 /// A guard for a request, a reply or queued messages, for which a graceful shutdown waits.
@@ -48,19 +52,17 @@ impl Node {
     ///
     /// 1. New HTTP requests and remote asks are rejected. For at most half of the timeout, all actors keep
     ///    running and supervisors keep restarting them, so that queued messages, asks and HTTP requests can complete.
-    /// 2. [Keyed actors](crate::keyed) without a supervisor stop, so that they can save their state to other actors.
-    ///    After them, or when a quarter of the timeout is left, all other actors without a supervisor are
-    ///    [asked to shut down](crate::Pid::shutdown) concurrently. Each
+    /// 2. All actors without a supervisor are [asked to shut down](crate::Pid::shutdown) concurrently. Each
     ///    handles its remaining messages and runs [`Process::shutdown`](crate::Process::shutdown) and
     ///    [`Process::on_stop`](crate::Process::on_stop). Actors that must stop in order need a common supervisor.
-    ///    Keyed actors accept messages until those have stopped, and then shut down.
     ///    A supervisor applies its children's own shutdown timeouts, and does not restart a child that is in a backoff.
     /// 3. Responses that are still being sent get the rest of the timeout.
     /// 4. [`Node::shutdown`] terminates the actors that remain. A handler that blocks cannot be interrupted, and
     ///    is left behind after another second.
     ///
-    /// The wait for keyed actors does not shorten the time of the others, so the shutdown can exceed the timeout by up to
-    /// that wait.
+    /// [Keyed actors](crate::keyed) without a supervisor may save their state to other actors. Pools, and the actors that
+    /// a key has asked in its `on_start` or `on_stop`, therefore wait in step 2 until the keys have stopped, or a quarter
+    /// of the timeout is left. That wait does not count against their own time.
     ///
     /// If step 1 ends with an idle node that still owes deferred replies, the timeout is extended by the time that it was
     /// idle, because a stop hook may be what answers them. See [`Process::REPLIES_WHEN_STOPPING`](crate::Process::REPLIES_WHEN_STOPPING).
@@ -95,23 +97,49 @@ impl Node {
         shutdown
     }
 
-    /// Stops keyed actors, and then the others. Each group gets the whole `timeout`, as if they stopped concurrently.
-    /// The others begin when `margin` of it is left, at the latest. Returns whether all have stopped.
+    /// Stops all actors. The stores of keyed actors begin after those, or when `margin` of the timeout is left, and
+    /// get the whole timeout too. Returns whether all have stopped.
     async fn stop_in_order(&self, timeout: Duration, margin: Duration) -> bool {
-        let keys_began = self.now();
-        self.clock().timeout(timeout.saturating_sub(margin), self.managers().stop_active_keys()).await;
-        let others_began = self.now();
-        let keyed = self.managers().unsupervised_keyed();
-        if self.clock().timeout(timeout, self.stop_actors(&keyed)).await.is_none() {
-            return false;
+        let began = self.now();
+        *self.inner.drain.stop_deadline.lock() = Some(began + timeout.min(DEADLINE_MAX));
+        let keyed = self.managers().unsupervised_keyed_with_actors();
+        let store_roots = if keyed.is_empty() { HashSet::new() } else { self.roots_of_stores(&keyed) };
+        let (stores, first): (Vec<_>, Vec<_>) =
+            self.roots().into_iter().partition(|root| store_roots.contains(&root.identity()));
+        first.iter().for_each(|process| process.shutdown());
+        let mut used = Duration::ZERO;
+        if !stores.is_empty() {
+            let managers = first.iter().filter(|process| keyed.contains(&process.identity()));
+            self.clock().timeout(timeout.saturating_sub(margin), wait_for(managers.cloned().collect())).await;
+            let stores_began = self.now();
+            stores.iter().for_each(|process| process.shutdown());
+            if self.clock().timeout(timeout, wait_for(stores)).await.is_none() {
+                return false;
+            }
+            used = (stores_began - began).max(self.now() - stores_began);
         }
-        let used = (others_began - keys_began).max(self.now() - others_began);
         let rest = async {
-            self.stop_actors(&HashSet::new()).await;
+            wait_for(first).await;
+            self.stop_actors().await;
             self.inner.drain.replies.closed().await;
             self.inner.drain.draining.closed().await;
         };
         self.clock().timeout(timeout.saturating_sub(used), rest).await.is_some()
+    }
+
+    /// Returns the identities of the actors without a supervisor to which keyed actors may save, or to their children.
+    fn roots_of_stores(&self, keyed: &HashSet<usize>) -> HashSet<usize> {
+        let mut roots = self.managers().unsupervised_pools();
+        for process in self.processes().iter().filter(|process| process.shared().serves_keys()) {
+            let lineage = process.shared().transitions().and_then(|transitions| transitions.lineage());
+            roots.insert(lineage.map_or(process.identity(), |lineage| lineage.root()));
+        }
+        &roots - keyed
+    }
+
+    /// Returns when a graceful shutdown terminates the actors that it has asked to stop.
+    pub(crate) fn stop_deadline(&self) -> Option<Time> {
+        *self.inner.drain.stop_deadline.lock()
     }
 
     /// `idle_since` is set while only deferred replies are outstanding.
@@ -150,21 +178,23 @@ impl Node {
         }
     }
 
-    async fn stop_actors(&self, except: &HashSet<Upid>) {
+    async fn stop_actors(&self) {
         // Stopping actors may spawn others.
         loop {
-            let mut roots = self.processes();
-            roots.retain(|process| !process.shared().is_managed() && !process.shared().has_ended());
-            roots.retain(|process| !except.contains(process.shared().upid()));
+            let roots = self.roots();
             if roots.is_empty() {
                 return;
             }
             roots.iter().for_each(|process| process.shutdown());
-            for process in roots {
-                // Any outcome means that the process has terminated.
-                let _ = process.shared().wait().await;
-            }
+            wait_for(roots).await;
         }
+    }
+
+    /// Returns the running actors that have no supervisor.
+    fn roots(&self) -> Vec<Arc<dyn AnyProcess>> {
+        let mut roots = self.processes();
+        roots.retain(|process| !process.shared().is_managed() && !process.shared().has_ended());
+        roots
     }
 
     /// Returns all processes, sorted by id.
@@ -206,5 +236,12 @@ impl Node {
         if self.is_draining() {
             self.inner.drain.has_abandoned_work.store(true, Ordering::Release);
         }
+    }
+}
+
+async fn wait_for(processes: Vec<Arc<dyn AnyProcess>>) {
+    for process in processes {
+        // Any outcome means that the process has terminated.
+        let _ = process.shared().wait().await;
     }
 }

@@ -14,7 +14,7 @@ use std::task::Wake;
 
 use bytes::Bytes;
 
-use super::{ProcessCell, Shared};
+use super::{ProcessCell, Shared, lineage};
 use crate::mailbox::{Cell, Envelope, Turn};
 use crate::runner::{Body, Job};
 use crate::runtime::{Wakeup, Work};
@@ -36,6 +36,9 @@ fn enqueue<P: Process>(
     wakeup: Wakeup,
     message: Envelope<Body<P>>,
 ) -> Result<Pushed, Envelope<Body<P>>> {
+    if matches!(wakeup, Wakeup::Nearby) && lineage::is_in_keyed_hook() {
+        cell.set_serves_keys();
+    }
     // The work is registered first, so that a test clock cannot settle between the push and the scheduling.
     cell.node.begin_work();
     match cell.push(message) {

@@ -57,6 +57,7 @@ pub(super) struct Extra {
     pub(super) messages: AtomicU32,
     pub(super) requests: AtomicU32,
     managed: AtomicBool,
+    serves_keys: AtomicBool,
     transitions: OnceBox<Transitions>,
 }
 
@@ -311,6 +312,16 @@ impl Shared {
     /// Exempts the actor from the shutdown request of its node, because a supervisor or the node stops it.
     pub(crate) fn set_managed(&self) {
         self.extra().managed.store(true, Ordering::Release);
+    }
+
+    /// Records that a keyed actor has asked this one while it started or stopped.
+    #[cold]
+    pub(crate) fn set_serves_keys(&self) {
+        self.extra().serves_keys.store(true, Ordering::Release);
+    }
+
+    pub(crate) fn serves_keys(&self) -> bool {
+        self.extra.get().is_some_and(|extra| extra.serves_keys.load(Ordering::Acquire))
     }
 
     pub(crate) fn is_managed(&self) -> bool {

@@ -29,6 +29,7 @@ enum State {
     Stopping {
         began: Time,
         deadline: Timer,
+        has_waited: bool,
     },
     Ended,
 }
@@ -86,7 +87,17 @@ impl StopLimit {
             progress.note_begin();
         }
         let deadline = self.check_stop_after(self.timeout, actor.shared());
-        *state = State::Stopping { began: actor.shared().node.now(), deadline };
+        *state = State::Stopping { began: actor.shared().node.now(), deadline, has_waited: false };
+    }
+
+    /// Records that the stop hook waits. If it has waited before, it has got ahead.
+    pub(super) fn note_wait(&self) {
+        let Some((progress, actor)) = self.progress.as_ref().zip(self.actor.upgrade()) else { return };
+        if let State::Stopping { has_waited, .. } = &mut *self.state.lock()
+            && std::mem::replace(has_waited, true)
+        {
+            progress.note_activity(actor.shared().node.now());
+        }
     }
 
     fn check_stop_after(self: &Arc<Self>, wait: Duration, actor: &Shared) -> Timer {
@@ -97,9 +108,9 @@ impl StopLimit {
     fn check_stop(self: &Arc<Self>) {
         let Some(actor) = self.actor.upgrade() else { return };
         let mut state = self.state.lock();
-        let State::Stopping { began, deadline } = &mut *state else { return };
+        let State::Stopping { began, deadline, .. } = &mut *state else { return };
         let now = actor.shared().node.now();
-        match self.progress.as_ref().and_then(|it| it.next_check(now - it.latest_for(*began), self.timeout)) {
+        match self.progress.as_ref().and_then(|it| it.next_check(it.latest_for(*began), now, self.timeout)) {
             Some(wait) => *deadline = self.check_stop_after(wait, actor.shared()),
             None => {
                 drop(state);
@@ -120,7 +131,7 @@ impl StopLimit {
         match before {
             State::Running | State::Ended => {}
             State::Draining(check) => _ = check.cancel(),
-            State::Stopping { began, deadline } => {
+            State::Stopping { began, deadline, .. } => {
                 deadline.cancel();
                 let Some(progress) = &self.progress else { return };
                 progress.note_end();

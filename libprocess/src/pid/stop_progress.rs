@@ -1,12 +1,11 @@
 //! The recent stops of actors that share a store.
 //!
 //! A stop that waits behind others for the store is slow but not stuck. Its timeout therefore runs from the end of the
-//! last stop that began no later than itself. Stops that take turns at the store all end late, so the timeout is also
-//! multiplied by the number of stops that run on the node.
+//! last stop that began no later than itself. Stops that take turns at the store all end late, so while any
+//! stop hook on the node gets ahead, the timeout is also multiplied by the number of stops that run there.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use libprocess_stout::Time;
@@ -15,34 +14,56 @@ use parking_lot::Mutex;
 /// The limit on that factor.
 const SHARERS_MAX: u32 = 60;
 
+/// The stops that run on a node.
+#[derive(Default)]
+pub(crate) struct RunningStops(Mutex<Activity>);
+
+#[derive(Default, Clone, Copy)]
+struct Activity {
+    running: u32,
+    /// When a hook last completed, or was woken and waited again.
+    latest: Time,
+}
+
 pub(crate) struct StopProgress {
     /// When the successful stops began and ended. Both times increase from front to back.
     ended: Mutex<VecDeque<(Time, Time)>>,
-    /// The number of stops that run on the node.
-    running: Arc<AtomicU32>,
+    node: Arc<RunningStops>,
 }
 
 impl StopProgress {
-    pub(crate) fn new(running: Arc<AtomicU32>) -> Self {
-        Self { ended: Mutex::default(), running }
+    pub(crate) fn new(node: Arc<RunningStops>) -> Self {
+        Self { ended: Mutex::default(), node }
     }
 
     pub(super) fn note_begin(&self) {
-        self.running.fetch_add(1, Ordering::Relaxed);
+        self.node.0.lock().running += 1;
+    }
+
+    pub(super) fn note_activity(&self, now: Time) {
+        self.node.0.lock().latest = now;
     }
 
     pub(super) fn note_end(&self) {
-        self.running.fetch_sub(1, Ordering::Relaxed);
+        self.node.0.lock().running -= 1;
     }
 
-    /// Returns when to look again at a stop that has made no progress for `stalled`, or `None` to cut it off.
-    pub(crate) fn next_check(&self, stalled: Duration, timeout: Duration) -> Option<Duration> {
-        let sharers = self.running.load(Ordering::Relaxed).clamp(1, SHARERS_MAX);
-        let left = timeout.saturating_mul(sharers).saturating_sub(stalled);
-        (!left.is_zero()).then(|| left.min(timeout))
+    /// Returns when a stop hook on the node last got ahead.
+    pub(crate) fn active_at(&self) -> Time {
+        self.node.0.lock().latest
+    }
+
+    /// Returns when to look again at a stop that has made no progress since a time, or `None` to cut it off.
+    pub(crate) fn next_check(&self, since: Time, now: Time, timeout: Duration) -> Option<Duration> {
+        let Activity { running, latest } = *self.node.0.lock();
+        let while_shared = timeout.saturating_mul(running.clamp(1, SHARERS_MAX)).saturating_sub(now - since);
+        let while_silent = timeout.saturating_sub(now - since.max(latest).min(now));
+        let left = while_shared.min(while_silent);
+        (!left.is_zero()).then_some(left)
     }
 
     pub(super) fn record(&self, began: Time, now: Time, timeout: Duration) {
+        self.note_activity(now);
         let mut stops = self.ended.lock();
         while stops.pop_back_if(|(other, _)| *other >= began).is_some() {}
         while stops.pop_front_if(|(_, ended)| now - *ended >= timeout.saturating_mul(SHARERS_MAX)).is_some() {

@@ -28,6 +28,8 @@ pub(crate) struct Transitions {
 #[derive(Default)]
 pub(crate) struct Supervision {
     pub(crate) supervisor: Option<Arc<Lineage>>,
+    /// See [`Lineage::keyed`].
+    pub(crate) keyed: Option<usize>,
     pub(crate) start_timeout: Option<Duration>,
     pub(crate) shutdown_timeout: Option<Duration>,
     pub(crate) stop_progress: Option<Arc<StopProgress>>,
@@ -49,7 +51,11 @@ pub(crate) fn supervise(actor: &Arc<dyn AnyProcess>, settings: Supervision) {
     if settings.threads.is_some() && !actor.shared().node.runtime().is_own() {
         actor.shared().lifecycle.set_blocks();
     }
-    let lineage = Arc::new(Lineage { identity: actor.identity(), supervisor: settings.supervisor.clone() });
+    let lineage = Arc::new(Lineage {
+        identity: actor.identity(),
+        supervisor: settings.supervisor.clone(),
+        keyed: settings.keyed,
+    });
     let limit = |timeout| StopLimit::new(Arc::downgrade(actor), timeout, settings.stop_progress.clone());
     let stop_limit = settings.shutdown_timeout.map(limit);
     let supervised = Supervised { settings, actor: Arc::downgrade(actor), lineage, stop_limit };
@@ -227,6 +233,14 @@ impl Transitions {
 
     fn stop_limit(&self) -> Option<&Arc<StopLimit>> {
         self.supervised.get()?.stop_limit.as_ref()
+    }
+
+    /// Records that a stop hook waits, for the first time or again.
+    pub(crate) fn note_stop_waits(&self) {
+        if let Some(limit) = self.stop_limit() {
+            limit.begin_stop();
+            limit.note_wait();
+        }
     }
 
     /// Starts the shutdown timeout, unless it is already running.

@@ -268,7 +268,8 @@ impl Supervisor {
         let is_new = std::mem::take(&mut entry.is_new);
         let ended =
             cx.hook(move |supervisor: &mut Self, cx, exit| supervisor.ended(cx, key, generation, &exit));
-        let exit = match entry.child.start(cx.node(), cx.shared().track_transitions().lineage(), ended) {
+        let lineage = crate::pid::lineage::Lineage::of_supervisor(&*cx.pid().shared);
+        let exit = match entry.child.start(cx.node(), Some(lineage), ended) {
             Ok(instance) => {
                 entry.instance = Some(Arc::clone(&instance));
                 if self.plan.awaits_start_of(key) {

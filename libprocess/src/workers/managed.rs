@@ -11,10 +11,10 @@ use super::manager::Manager;
 use super::registry::AnyManaged;
 use super::{Lifetime, Settings, WorkQueue};
 use crate::bounded::Sink;
-use crate::pid::{ProcessCell, StopProgress};
+use crate::pid::{AnyProcess, ProcessCell, StopProgress, lineage};
 use crate::runtime::Wakeup;
 use crate::supervision::{ChildSpec, Restart, Shutdown};
-use crate::{Address, Context, Failure, Future, Node, Process, Promise, Upid, WeakPid};
+use crate::{Address, Context, Failure, Future, Node, Pid, Process, Promise, WeakPid};
 
 /// It outlives the instances of a supervised manager.
 pub(crate) struct Managed<P> {
@@ -33,6 +33,10 @@ pub(super) struct State<P> {
     pub(super) phase: Phase,
     pub(super) instance: Option<WeakPid<Manager<P>>>,
     is_supervised: bool,
+    /// The identity of the supervisor of the latest instance.
+    pub(super) supervisor: Option<usize>,
+    /// Whether a shutdown has overlapped with a restart, so that the next instance must not accept messages again.
+    pub(super) must_stay_closed: bool,
     /// The queue of each reserved slot, in the order of their registration.
     pub(super) queues: BTreeMap<u64, Arc<WorkQueue<P>>>,
     /// The counter for the keys of `queues` and `idle`.
@@ -43,7 +47,7 @@ pub(super) struct State<P> {
     pub(super) idle: BTreeMap<u64, Weak<WorkQueue<P>>>,
     /// Whether the manager waits for a worker to become idle.
     pub(super) needs_idle: bool,
-    /// When a worker last took a message or exited during a shutdown.
+    /// When a worker last took a message or completed its stop during a shutdown.
     pub(super) progress_at: Time,
     /// The number of stops that have failed or were cut off during the shutdown.
     pub(super) failed_stops: usize,
@@ -72,6 +76,8 @@ impl<P: Process> Managed<P> {
             phase: Phase::Running,
             instance: None,
             is_supervised: false,
+            supervisor: None,
+            must_stay_closed: false,
             queues: BTreeMap::new(),
             numbers: 0,
             workers: 0,
@@ -130,15 +136,40 @@ impl<P: Process> Managed<P> {
 
     /// Sends a message that concerns only the current instance.
     pub(super) fn notify(&self, f: impl FnOnce(&mut Manager<P>, &mut Context<Manager<P>>) + Send + 'static) {
-        let instance = self.state.lock().instance.as_ref().and_then(WeakPid::upgrade);
-        if let Some(instance) = instance {
+        if let Some(instance) = self.instance() {
             instance.notify(f);
         }
     }
 
-    /// Lets a supervisor start the manager early if the start of another child waits for it.
+    fn instance(&self) -> Option<Pid<Manager<P>>> {
+        self.state.lock().instance.as_ref().and_then(WeakPid::upgrade)
+    }
+
+    /// Returns the value that the lineages of its keyed actors have in common.
+    pub(super) fn keyed_identity(&self) -> Option<usize> {
+        self.is_keyed().then(|| std::ptr::from_ref(self).addr())
+    }
+
+    /// Returns whether the stop hook of one of its own keyed actors runs on this thread.
+    pub(super) fn is_in_own_stop_hook(&self) -> bool {
+        lineage::is_in_keyed_hook() && lineage::stopping().is_some_and(|it| it.keyed == self.keyed_identity())
+    }
+
+    /// Returns whether a restart is in progress that waits for the stop hook that runs on this thread.
+    pub(super) fn is_restart_awaiting_caller(&self) -> bool {
+        let Some(hook) = self.is_restarting().then(lineage::stopping).flatten() else { return false };
+        self.state.lock().supervisor.is_some_and(|supervisor| hook.includes(supervisor))
+    }
+
+    /// Records an ask, so that the manager starts early for a child that waits for it, and stops after keyed actors.
     pub(super) fn note_awaited(&self) {
-        if crate::pid::lineage::starting().is_some()
+        if lineage::is_in_keyed_hook()
+            && !self.is_keyed()
+            && let Some(manager) = self.instance()
+        {
+            manager.shared.set_serves_keys();
+        }
+        if lineage::starting().is_some()
             && let Some(mailbox) = self.mailbox()
         {
             mailbox.note_awaited();
@@ -261,15 +292,9 @@ impl<P: Process> AnyManaged for Managed<P> {
         self.queues().iter().map(|queue| queue.len()).sum()
     }
 
-    fn unsupervised_manager(&self) -> Option<Upid> {
-        let state = self.state.lock();
-        let manager = state.instance.as_ref().filter(|_| !state.is_supervised).and_then(WeakPid::upgrade);
-        drop(state);
-        manager.map(|manager| manager.upid().clone())
-    }
-
-    fn stop_workers(&self) -> Vec<Future<()>> {
-        self.queues().iter().map(WorkQueue::stop).collect()
+    fn unsupervised_manager(&self) -> Option<usize> {
+        let is_supervised = self.state.lock().is_supervised;
+        self.instance().filter(|_| !is_supervised).map(|manager| manager.shared.identity())
     }
 }
 

@@ -13,14 +13,18 @@ use super::slot::Slot;
 use super::stopping::{Cause, StopRequest, Turn};
 use super::{Lifetime, Managed, WorkQueue};
 use crate::pid::Stage;
+use crate::supervision::Shutdown;
 use crate::{Context, Pid, Process};
+
+/// How long a shutdown paces stops of which none gets ahead.
+const SILENCE: Duration = Duration::from_millis(250);
 
 pub(crate) struct Manager<P> {
     managed: Arc<Managed<P>>,
     /// The queue whose workers start with the manager.
     permanent: Option<Arc<WorkQueue<P>>>,
     /// The slots that wait for another worker to make room, or for the next instance of the manager.
-    waiting: VecDeque<Start<P>>,
+    waiting: VecDeque<(Arc<WorkQueue<P>>, Start<P>)>,
     stops: Pacer<StopRequest<P>>,
 }
 
@@ -34,16 +38,31 @@ impl<P: Process> Manager<P> {
     }
 
     pub(super) fn start(&mut self, cx: &mut Context<Self>, slot: Slot<P>) {
-        if self.waiting.is_empty() && self.has_room() {
+        let queue = Arc::clone(slot.queue());
+        let may_exceed_limit = queue.state.lock().is_awaited_by_stop && !self.managed.is_restarting();
+        if self.waiting.is_empty() && self.has_room() || may_exceed_limit {
             return slot.start(cx);
         }
-        self.waiting.push_back(Box::new(|cx| slot.start(cx)));
+        self.waiting.push_back((queue, Box::new(|cx| slot.start(cx))));
         self.advance(cx);
+    }
+
+    /// Starts a waiting key beyond the limit, because a stop that would make room waits for it.
+    pub(super) fn start_awaited(&mut self, cx: &mut Context<Self>, queue: &Arc<WorkQueue<P>>) {
+        let position = self.waiting.iter().position(|(other, _)| Arc::ptr_eq(other, queue));
+        if !self.managed.is_restarting()
+            && let Some((_, start)) = position.and_then(|position| self.waiting.remove(position))
+        {
+            start(cx);
+        }
     }
 
     pub(super) fn stop(&mut self, cx: &mut Context<Self>, request: StopRequest<P>) {
         self.stops.push(request);
         self.advance(cx);
+        if let Some(deferred) = self.stops.last_waiting() {
+            deferred.resume_until_turn();
+        }
     }
 
     pub(super) fn end_turn(&mut self, cx: &mut Context<Self>, took: Option<Duration>) {
@@ -60,7 +79,7 @@ impl<P: Process> Manager<P> {
     pub(super) fn advance(&mut self, cx: &mut Context<Self>) {
         while !self.waiting.is_empty()
             && self.has_room()
-            && let Some(start) = self.waiting.pop_front()
+            && let Some((_, start)) = self.waiting.pop_front()
         {
             start(cx);
         }
@@ -105,28 +124,52 @@ impl<P: Process> Manager<P> {
     }
 
     fn limit_shutdown(&self, cx: &mut Context<Self>) {
+        cx.spawn_timer(SILENCE, Self::check_silence);
+        let until_deadline = cx.node().stop_deadline().and_then(|at| at.checked_duration_since(cx.now()));
+        let explicit = self.managed.settings.shutdown.and_then(Shutdown::timeout);
+        if let Some(limit) = until_deadline.into_iter().chain(explicit).min() {
+            // A stop that began later would have too little time.
+            cx.spawn_timer(limit / 2, Self::begin_all_stops);
+        }
         let Some(timeout) = self.managed.settings.shutdown_timeout() else { return };
         self.managed.note_progress();
         cx.spawn_timer(timeout, move |manager, cx| manager.check_shutdown(cx, timeout));
-        if self.managed.settings.shutdown.is_some() {
-            // A stop that began later would have too little time.
-            cx.spawn_timer(timeout / 2, |manager, cx| {
-                manager.stops.open_window();
-                manager.advance(cx);
-            });
+    }
+
+    /// Ends the pacing if no stop gets ahead. Stops that take long without a shared store gain nothing from it.
+    fn check_silence(&mut self, cx: &mut Context<Self>) {
+        if self.managed.stop_progress.active_at() + SILENCE <= cx.now() && self.stops.last_waiting().is_some()
+        {
+            self.begin_all_stops(cx);
+        } else {
+            cx.spawn_timer(SILENCE, Self::check_silence);
         }
     }
 
+    fn begin_all_stops(&mut self, cx: &mut Context<Self>) {
+        if self.stops.last_waiting().is_some() {
+            self.managed.note_progress();
+        }
+        self.stops.open_window();
+        self.advance(cx);
+    }
+
     fn check_shutdown(&mut self, cx: &mut Context<Self>, timeout: Duration) {
-        let stalled = cx.now() - self.managed.state.lock().progress_at;
+        let progress_at = self.managed.state.lock().progress_at;
         if self.managed.settings.shutdown.is_none()
-            && let Some(wait) = self.managed.stop_progress.next_check(stalled, timeout)
+            && let Some(wait) = self.managed.stop_progress.next_check(progress_at, cx.now(), timeout)
         {
             cx.spawn_timer(wait, move |manager, cx| manager.check_shutdown(cx, timeout));
             return;
         }
         warn!(manager = %cx.upid(), "terminating the workers that exceeded the shutdown timeout");
         cx.node().note_abandoned_work();
+        self.give_up_workers();
+        cx.terminate();
+    }
+
+    /// Ends a shutdown, and counts what that loses.
+    fn give_up_workers(&self) {
         // A keyed actor has state to save even if its stop has not begun.
         let is_keyed = self.managed.settings.lifetime != Lifetime::Permanent;
         let is_cut_off = |worker: &&Pid<P>| match worker.shared.lifecycle.stage() {
@@ -141,7 +184,6 @@ impl<P: Process> Manager<P> {
         if state.phase == Phase::Draining {
             state.phase = Phase::Stopped;
         }
-        cx.terminate();
     }
 }
 
@@ -150,23 +192,30 @@ impl<P: Process> Process for Manager<P> {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         let mut state = self.managed.state.lock();
+        let must_stay_closed = std::mem::take(&mut state.must_stay_closed);
         // A shutdown may have been requested before the first instance started.
-        if std::mem::replace(&mut state.phase, Phase::Running) == Phase::Stopped {
+        if std::mem::replace(&mut state.phase, Phase::Running) == Phase::Stopped && !must_stay_closed {
             self.managed.is_closed.store(false, Ordering::Release);
         }
         state.instance = Some(cx.weak_pid());
-        state.failed_stops = 0;
+        state.supervisor = cx.shared().transitions().and_then(|it| it.lineage()?.supervisor());
+        if !self.managed.is_closed() {
+            state.failed_stops = 0;
+        }
         self.managed.is_restarting.store(false, Ordering::Release);
         drop(state);
-        if let Some(queue) = &self.permanent {
+        if must_stay_closed {
+            cx.pid().shutdown();
+        } else if let Some(queue) = self.permanent.as_ref().filter(|_| !self.managed.is_closed()) {
             cx.shared().track_transitions().extend_start();
             queue.start_workers();
         }
     }
 
     fn shutdown(&mut self, cx: &mut Context<Self>) {
-        let is_restart =
-            cx.shared().transitions().is_some_and(|it| it.is_restarting()) && !self.managed.is_closed();
+        let has_successor = cx.shared().transitions().is_some_and(|it| it.is_restarting());
+        let is_restart = has_successor && !self.managed.is_closed();
+        self.managed.state.lock().must_stay_closed = has_successor && !is_restart;
         let phase = if is_restart { Phase::Restarting } else { Phase::Draining };
         self.managed.is_restarting.store(is_restart, Ordering::Release);
         self.managed.is_closed.fetch_or(!is_restart, Ordering::AcqRel);
@@ -180,11 +229,10 @@ impl<P: Process> Process for Manager<P> {
 
     /// Terminates the workers that remain. Their queued messages wait for the next instance, if there is one.
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        let mut state = self.managed.state.lock();
-        if state.phase == Phase::Draining {
-            state.phase = Phase::Stopped;
+        let is_draining = self.managed.state.lock().phase == Phase::Draining;
+        if is_draining {
+            self.give_up_workers();
         }
-        drop(state);
         self.workers().iter().for_each(Pid::terminate);
     }
 }

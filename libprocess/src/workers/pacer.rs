@@ -19,6 +19,7 @@ pub(super) struct Pacer<T> {
     /// The user's limit.
     running_max: usize,
     fastest: Duration,
+    is_open: bool,
 }
 
 impl<T> Pacer<T> {
@@ -29,6 +30,7 @@ impl<T> Pacer<T> {
             window: WINDOW_INITIAL,
             running_max,
             fastest: Duration::MAX,
+            is_open: false,
         }
     }
 
@@ -37,8 +39,12 @@ impl<T> Pacer<T> {
         self.waiting.len() + self.running
     }
 
+    pub(super) fn last_waiting(&self) -> Option<&T> {
+        self.waiting.back()
+    }
+
     pub(super) fn push(&mut self, stop: T) {
-        if self.len() == 0 {
+        if self.len() == 0 && !self.is_open {
             self.window = WINDOW_INITIAL;
             self.fastest = Duration::MAX;
         }
@@ -65,9 +71,10 @@ impl<T> Pacer<T> {
         }
     }
 
-    /// Lets all waiting stops begin, within the user's limit.
+    /// Lets all waiting and later stops begin, within the user's limit.
     pub(super) fn open_window(&mut self) {
         self.window = usize::MAX;
+        self.is_open = true;
     }
 }
 

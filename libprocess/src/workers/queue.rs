@@ -35,6 +35,8 @@ pub(super) struct State<P> {
     pub(super) idle_check: Option<Timer>,
     /// The number of workers that have lost their state.
     pub(super) failed_workers: u64,
+    /// Whether the stop hook of another key waits for a worker of this one.
+    pub(super) is_awaited_by_stop: bool,
     /// Its number among the candidates for eviction.
     idle_number: Option<u64>,
 }
@@ -56,6 +58,7 @@ impl<P: Process> WorkQueue<P> {
             start_failure: None,
             idle_check: None,
             failed_workers: 0,
+            is_awaited_by_stop: false,
             idle_number: None,
         });
         let permits = bound.and_then(Permits::new);
@@ -158,6 +161,7 @@ impl<P: Process> WorkQueue<P> {
         } else if let Some(entry) = state.backlog.pop() {
             self.unlist(&mut state);
             state.roster.note_job(slot);
+            state.is_awaited_by_stop &= !state.backlog.is_empty();
             Step::Run(entry)
         } else {
             self.set_activity(&mut state, slot, Activity::Idle { since: self.managed.node.now() });
@@ -209,15 +213,23 @@ impl<P: Process> WorkQueue<P> {
 
     fn push(&self, entry: Entry<P>, wakeup: Wakeup) -> bool {
         let Some(this) = self.own.upgrade() else { return false };
-        let Ok(Enqueued { slots, evicted }) = this.enqueue(entry) else {
+        let is_ask = matches!(wakeup, Wakeup::Nearby);
+        let would_deadlock = is_ask && self.managed.is_restart_awaiting_caller();
+        let enqueued = if would_deadlock { Err(entry) } else { this.enqueue(entry) };
+        let Ok(Enqueued { slots, evicted }) = enqueued else {
             self.dead_letter(DeadLetterReason::Terminated);
             return false;
         };
         if evicted.is_some() {
             self.dead_letter(DeadLetterReason::MailboxFull);
         }
+        if is_ask && self.managed.settings.workers_max.is_some() && self.managed.is_in_own_stop_hook() {
+            self.state.lock().is_awaited_by_stop = true;
+            let queue = Arc::clone(&this);
+            self.managed.notify(move |manager, cx| manager.start_awaited(cx, &queue));
+        }
         slots.into_iter().for_each(Slot::request_start);
-        if matches!(wakeup, Wakeup::Nearby) {
+        if is_ask {
             self.managed.note_awaited();
         }
         // Workers that shared the caller's thread would not run in parallel.
@@ -269,7 +281,7 @@ impl<P: Process> Capacity for WorkQueue<P> {
     }
 
     fn is_closed(&self) -> bool {
-        self.managed.is_closed() || self.managed.has_ended()
+        self.managed.is_closed() || self.managed.has_ended() || self.managed.is_restart_awaiting_caller()
     }
 
     fn permits(&self) -> Option<Permits> {

@@ -1,14 +1,14 @@
 //! The keyed actors and pools of a node, for its metrics and its graceful shutdown.
 
 use std::collections::HashSet;
-use std::sync::atomic::AtomicU32;
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 
+use crate::Node;
 #[cfg(feature = "metrics")]
 use crate::metrics::{Counter, PullGauge};
-use crate::{Future, Node, Upid};
+use crate::pid::RunningStops;
 
 pub(crate) trait AnyManaged: Send + Sync {
     fn is_keyed(&self) -> bool;
@@ -16,10 +16,8 @@ pub(crate) trait AnyManaged: Send + Sync {
     fn active(&self) -> usize;
     #[cfg_attr(not(feature = "metrics"), allow(dead_code))]
     fn queued(&self) -> usize;
-    /// Returns the manager if it runs and has no supervisor.
-    fn unsupervised_manager(&self) -> Option<Upid>;
-    /// Stops the current workers of a keyed actor, which still accepts messages.
-    fn stop_workers(&self) -> Vec<Future<()>>;
+    /// Returns the identity of the manager if it runs and has no supervisor.
+    fn unsupervised_manager(&self) -> Option<usize>;
 }
 
 #[derive(Clone, Default)]
@@ -35,7 +33,7 @@ impl List {
 #[derive(Default)]
 pub(crate) struct Managers {
     list: List,
-    pub(super) running_stops: Arc<AtomicU32>,
+    pub(super) running_stops: Arc<RunningStops>,
     /// Registered with the first manager.
     #[cfg(feature = "metrics")]
     totals: std::sync::OnceLock<Totals>,
@@ -95,23 +93,14 @@ impl Managers {
         self.totals.get().and_then(|totals| totals.unclean_exits.as_ref()).inspect(|counter| counter.inc());
     }
 
-    /// Returns the managers of the keyed actors that have no supervisor.
-    pub(crate) fn unsupervised_keyed(&self) -> HashSet<Upid> {
-        self.list.of_kind(true).iter().filter_map(|managed| managed.unsupervised_manager()).collect()
+    /// Returns the identities of the managers without a supervisor that have keyed actors.
+    pub(crate) fn unsupervised_keyed_with_actors(&self) -> HashSet<usize> {
+        let active = self.list.of_kind(true).into_iter().filter(|managed| managed.active() > 0);
+        active.filter_map(|managed| managed.unsupervised_manager()).collect()
     }
 
-    /// Stops the active keys of those. A later message starts its key again.
-    pub(crate) async fn stop_active_keys(&self) {
-        /// A key that stops may start another.
-        const PASSES: usize = 3;
-        for _ in 0..PASSES {
-            let mut keyed = self.list.of_kind(true);
-            keyed.retain(|managed| managed.unsupervised_manager().is_some());
-            let stops: Vec<_> = keyed.iter().flat_map(|managed| managed.stop_workers()).collect();
-            for stop in stops {
-                // The node learns of a failure from the actor that fails.
-                let _ = stop.await;
-            }
-        }
+    /// Returns the identities of the managers of pools without a supervisor.
+    pub(crate) fn unsupervised_pools(&self) -> HashSet<usize> {
+        self.list.of_kind(false).iter().filter_map(|managed| managed.unsupervised_manager()).collect()
     }
 }

@@ -30,6 +30,10 @@ impl<P: Process> Slot<P> {
         Self { queue, index, failed_starts: 0, _registration: registration }
     }
 
+    pub(super) fn queue(&self) -> &Arc<WorkQueue<P>> {
+        &self.queue
+    }
+
     /// Has the manager start a worker, after a backoff if the last one failed to start.
     pub(super) fn request_start(self) {
         let managed = Arc::clone(&self.queue.managed);
@@ -76,6 +80,7 @@ impl<P: Process> Slot<P> {
         let managed = &self.queue.managed;
         Supervision {
             supervisor: cx.shared().transitions().and_then(|transitions| transitions.lineage()),
+            keyed: managed.keyed_identity(),
             start_timeout: managed.settings.start_timeout,
             shutdown_timeout: managed.settings.shutdown_timeout(),
             stop_progress: managed.settings.shutdown.is_none().then(|| Arc::clone(&managed.stop_progress)),
@@ -110,7 +115,9 @@ impl<P: Process> Slot<P> {
         let is_shutting_down = managed.is_closed() || managed.node.is_draining();
         let mut state = managed.state.lock();
         state.workers -= 1;
-        state.progress_at = managed.node.now();
+        if stage == Stage::Stopped {
+            state.progress_at = managed.node.now();
+        }
         if has_failed && is_shutting_down && state.phase != Phase::Stopped {
             state.failed_stops += 1;
         }
@@ -156,8 +163,10 @@ impl<P: Process> Slot<P> {
             return log_start_failure(&failure, 0);
         }
         let _previous = state.start_failure.replace(failure.clone());
+        let fails_shutdown = self.queue.managed.is_closed() && state.backlog.has_untracked();
         let lost = state.backlog.take();
         drop(state);
+        self.queue.managed.state.lock().failed_stops += usize::from(fails_shutdown);
         log_start_failure(&failure, lost.entries.len());
         self.queue.discard(lost);
     }

@@ -24,7 +24,7 @@ pub(super) enum Cause {
     Idle,
     /// Called off if the worker is busy.
     Evicted,
-    /// The worker already takes no more messages.
+    /// The user has asked for it, or the manager shuts down.
     Requested,
 }
 
@@ -58,6 +58,19 @@ impl<P: Process> Drop for Turn<P> {
 }
 
 impl<P: Process> StopRequest<P> {
+    /// Lets a worker that must wait for its turn take messages again, because the running stops may wait for it.
+    pub(super) fn resume_until_turn(&self) {
+        let (queue, slot) = (Arc::clone(&self.queue), self.slot);
+        if self.cause != Cause::Requested || queue.managed.is_closed() || queue.managed.is_restarting() {
+            return;
+        }
+        let resume = move |body: &mut Body<P>| {
+            queue.set_activity(&mut queue.state.lock(), slot, Activity::Busy);
+            queue.send_token(slot, &body.cx.pid(), crate::runtime::Wakeup::Pool);
+        };
+        let _ = push(&self.worker.shared, resume);
+    }
+
     pub(super) fn grant(self, mut turn: Turn<P>) {
         let Self { queue, worker, slot, cause } = self;
         let stop = move |body: &mut Body<P>| {
@@ -89,6 +102,8 @@ impl<P: Process> WorkQueue<P> {
             Cause::Idle => self.idle_time_left(activity, cx) == Some(Duration::ZERO),
         };
         if holds {
+            // Its start has not failed, even if the message for which it started has been withdrawn.
+            state.roster.note_job(slot);
             self.set_activity(&mut state, slot, Activity::Stopping);
         }
         drop(state);

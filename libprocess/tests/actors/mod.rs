@@ -4,6 +4,7 @@ mod delivery;
 mod handlers;
 #[expect(deprecated, reason = "`get_or_start` must keep working")]
 mod keyed;
+mod keyed_shutdown;
 mod on_demand;
 mod saved_state;
 mod shutdown;

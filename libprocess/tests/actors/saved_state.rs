@@ -150,27 +150,6 @@ async fn stop_hook_of_another_actor_can_still_write_to_a_key() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn keyed_saves_do_not_use_up_the_time_of_other_stop_hooks() {
-    struct Slow(Duration);
-    impl Process for Slow {
-        async fn on_stop(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
-            tokio::time::sleep(self.0).await;
-            Ok(())
-        }
-    }
-    // The seconds of the save and of the other hook, the result, and the seconds of the shutdown.
-    for (save, other, is_clean, expected) in [(4, 8, true, 12), (9, 8, true, 15), (20, 0, false, 10)] {
-        let node = with_tokio_time().await;
-        let builder = Keyed::builder(MINUTE, move |_: &u32| Slow(save * SECOND));
-        builder.shutdown(Shutdown::Within(MINUTE)).spawn(&node).get(1).ask(|_, _| ()).await.unwrap();
-        node.spawn(Slow(other * SECOND));
-        let began = node.now();
-        assert_eq!(node.shutdown_gracefully(10 * SECOND).await, is_clean, "{save} {other}");
-        assert_eq!((node.now() - began).as_secs(), expected, "{save} {other}");
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn hanging_save_ends_although_later_ones_make_progress() {
     let node = with_tokio_time().await;
     let keyed = counters(&node).0.spawn(&node);
