@@ -116,7 +116,9 @@ async fn kept_mailbox_is_delivered_after_a_short_backoff_and_reported_after_a_lo
 async fn check_asks_that_wait_for_capacity(node: Node, table: impl Address<Table>, count: u32) {
     let ask =
         |row| table.ask_async_timeout(1000 * SECOND, async move |table, cx| table.insert(cx, row).await);
-    let replies: Vec<_> = (0..count).map(|row| node.run(ask(row))).collect();
+    // The shutdown drops the node's own tasks, even one that has not seen its reply yet.
+    let callers = Node::builder().local_only().clock(node.clock().clone()).start().await.unwrap();
+    let replies: Vec<_> = (0..count).map(|row| callers.run(ask(row))).collect();
     node.clock().settle().await;
     let is_graceful = shut_down(&node, 100).await;
     let replies = futures::future::join_all(replies).await;
