@@ -26,6 +26,12 @@ pub(crate) const TRACEPARENT: &str = "traceparent";
 /// The frames of a unary response: its message and its trailers.
 const UNARY_FRAMES: u8 = 2;
 
+/// How long a short stream may take to complete after its server's node has shut down.
+const STREAM_GRACE: Duration = Duration::from_secs(1);
+
+/// The bytes before a message: a flag for compression, and its length.
+const PREFIX: usize = 5;
+
 /// The extension of a request that has a deadline.
 #[derive(Clone)]
 pub(crate) struct Deadline {
@@ -59,7 +65,9 @@ fn parse_timeout(text: &str) -> Option<Duration> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Ending {
     Nothing,
-    /// Those that wait for a message of a stream, in either direction.
+    /// The streams that are still open after [`STREAM_GRACE`].
+    StreamsSoon,
+    /// Those that are in a stream, in either direction.
     Streams,
     AllCalls,
 }
@@ -76,12 +84,13 @@ impl Incoming {
     fn until(&self, wanted: Ending) -> BoxFuture<()> {
         let ending = self.ending.clone();
         Box::pin(async move {
-            if let Some(mut ending) = ending
-                && ending.wait_for(|ending| *ending >= wanted).await.is_ok()
-            {
-                return;
+            let Some(mut ending) = ending else { return pending().await };
+            if wanted == Ending::Streams && reach(&mut ending, Ending::StreamsSoon).await < wanted {
+                // Boxed, because every call has this future and few get here.
+                let _ = Box::pin(tokio::time::timeout(STREAM_GRACE, reach(&mut ending, wanted))).await;
+            } else {
+                reach(&mut ending, wanted).await;
             }
-            pending().await
         })
     }
 
@@ -92,8 +101,9 @@ impl Incoming {
             let deadline = Deadline { clock: self.clock.clone(), received: self.clock.now(), timeout };
             request.extensions_mut().insert(deadline);
         }
+        let ended = Some(self.until(Ending::Streams));
         let request =
-            request.map(|body| Body::new(RequestStream { body, ended: self.until(Ending::Streams) }));
+            request.map(|body| Body::new(RequestStream { body, ended, first: FirstMessage::default() }));
         let mut call = self.service.clone().oneshot(request);
         let mut closed = self.until(Ending::AllCalls);
         let streams_ended = self.until(Ending::Streams);
@@ -133,14 +143,65 @@ impl Service<Request<Body>> for Incoming {
     }
 }
 
+async fn reach(ending: &mut watch::Receiver<Ending>, wanted: Ending) -> Ending {
+    let reached = ending.wait_for(|ending| *ending >= wanted).await.ok().map(|reached| *reached);
+    match reached {
+        Some(reached) => reached,
+        None => pending().await,
+    }
+}
+
 fn shut_down() -> Status {
     Status::unavailable("the server has shut down")
+}
+
+/// How much of the first message of a request has been read. A unary request has no other.
+#[derive(Default)]
+struct FirstMessage {
+    prefix: [u8; PREFIX],
+    bytes_read: usize,
+}
+
+impl FirstMessage {
+    fn add(&mut self, data: &[u8]) {
+        let missing = self.prefix.iter_mut().skip(self.bytes_read);
+        missing.zip(data).for_each(|(slot, byte)| *slot = *byte);
+        self.bytes_read = self.bytes_read.saturating_add(data.len());
+    }
+
+    fn end(&self) -> usize {
+        let [_, length @ ..] = self.prefix;
+        PREFIX.saturating_add(u32::from_be_bytes(length) as usize)
+    }
+
+    fn is_arriving(&self) -> bool {
+        (1..self.end()).contains(&self.bytes_read)
+    }
+
+    fn has_successor(&self) -> bool {
+        self.bytes_read > self.end()
+    }
 }
 
 /// A request stream that fails with `UNAVAILABLE` when the server closes, instead of waiting for the client.
 struct RequestStream {
     body: Body,
-    ended: BoxFuture<()>,
+    /// `None` after that.
+    ended: Option<BoxFuture<()>>,
+    first: FirstMessage,
+}
+
+impl RequestStream {
+    fn has_ended(&mut self, cx: &mut Context<'_>) -> bool {
+        self.ended.take_if(|ended| ended.as_mut().poll(cx).is_ready());
+        self.ended.is_none()
+    }
+
+    fn fail(&mut self) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
+        self.body = Body::empty();
+        self.first = FirstMessage::default();
+        Poll::Ready(Some(Err(shut_down())))
+    }
 }
 
 impl http_body::Body for RequestStream {
@@ -151,12 +212,18 @@ impl http_body::Body for RequestStream {
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
-        let polled = Pin::new(&mut self.body).poll_frame(cx);
-        if polled.is_ready() || self.ended.as_mut().poll(cx).is_pending() {
-            return polled;
+        if self.first.has_successor() && !self.body.is_end_stream() && self.has_ended(cx) {
+            return self.fail();
         }
-        self.body = Body::empty();
-        Poll::Ready(Some(Err(shut_down())))
+        let polled = Pin::new(&mut self.body).poll_frame(cx);
+        match &polled {
+            Poll::Ready(Some(Ok(frame))) => {
+                frame.data_ref().into_iter().for_each(|data| self.first.add(data))
+            }
+            Poll::Pending if !self.first.is_arriving() && self.has_ended(cx) => return self.fail(),
+            _ => {}
+        }
+        polled
     }
 
     fn is_end_stream(&self) -> bool {
@@ -221,6 +288,17 @@ impl http_body::Body for Closing {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn first_message_is_recognized_however_it_is_split() {
+        let mut first = FirstMessage::default();
+        let states = [&[][..], &[0, 0], &[0, 1], &[2, 7], &[7; 256], &[7], &[0]].map(|data| {
+            first.add(data);
+            (first.is_arriving(), first.has_successor())
+        });
+        let (between, arriving) = ((false, false), (true, false));
+        assert_eq!(states, [between, arriving, arriving, arriving, arriving, between, (false, true)]);
+    }
 
     #[test]
     fn timeouts_have_every_unit_of_the_protocol() {

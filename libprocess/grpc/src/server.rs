@@ -47,8 +47,8 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A server for tonic-generated services. It runs until [`shutdown`](Server::shutdown) is called or its node
-/// shuts down. Open streams then end with `UNAVAILABLE`. A unary call can outlast the node, so call `shutdown` first to
-/// wait for those.
+/// shuts down. Streams that are still open a second after the node end with `UNAVAILABLE`. A unary call can outlast
+/// the node, so call `shutdown` first to wait for those.
 pub struct Server {
     address: Option<SocketAddr>,
     path: Option<PathBuf>,
@@ -68,7 +68,7 @@ struct CloseOnDrop(watch::Sender<Ending>);
 
 impl Drop for CloseOnDrop {
     fn drop(&mut self) {
-        self.0.send_modify(|ending| *ending = Ending::Streams.max(*ending));
+        self.0.send_modify(|ending| *ending = Ending::StreamsSoon.max(*ending));
     }
 }
 
@@ -118,19 +118,23 @@ impl Server {
         self.address
     }
 
-    /// Shuts down gracefully: stops accepting calls, waits up to five seconds for calls in flight, ends the rest, and
-    /// removes the Unix socket, if any.
+    /// Shuts down gracefully: stops accepting calls, waits up to five seconds for calls in flight, ends the streams that
+    /// remain, and removes the Unix socket, if any. A unary call that takes longer continues in the background.
     pub async fn shutdown(self) {
-        self.shutdown_within(SHUTDOWN_TIMEOUT).await;
+        self.close(SHUTDOWN_TIMEOUT, Ending::Streams).await;
     }
 
-    /// Like [`Server::shutdown`], with another time for the calls in flight.
-    pub async fn shutdown_within(mut self, timeout: Duration) {
+    /// Like [`Server::shutdown`], but waits for `timeout`, and then ends unary calls too.
+    pub async fn shutdown_within(self, timeout: Duration) {
+        self.close(timeout, Ending::AllCalls).await;
+    }
+
+    async fn close(mut self, timeout: Duration, ending: Ending) {
         let _ = self.stop.send(true);
         let Serving { close, served } = &mut self.serving;
         if tokio::time::timeout(timeout, served.changed()).await.is_err() {
-            warn!(?timeout, "gRPC server shutdown timed out; ending the calls in flight");
-            close.send_replace(Ending::AllCalls);
+            warn!(?timeout, ?ending, "gRPC server shutdown timed out");
+            close.send_replace(ending);
             // A client that does not read keeps its connection.
             let _ = tokio::time::timeout(CLOSE_TIMEOUT, served.changed()).await;
         }
