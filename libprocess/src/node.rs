@@ -14,6 +14,7 @@ mod server;
 #[cfg(not(feature = "http"))]
 #[path = "absent/server.rs"]
 mod server;
+mod store_hold;
 mod table;
 
 pub use builder::NodeBuilder;
@@ -42,6 +43,7 @@ pub(crate) use asks::Running;
 pub(crate) use graceful::InFlight;
 pub(crate) use id_prefixes::Number;
 use server::Server;
+pub(crate) use store_hold::StoreRole;
 use table::Table;
 
 /// An actor system: it spawns and runs actors, looks them up by id, listens on an address, and has a clock
@@ -80,6 +82,7 @@ struct Inner {
     groups: Groups,
     dead_letters: dead_letters::DeadLetters,
     drain: graceful::Drain,
+    store_hold: store_hold::StoreHold,
     managers: crate::workers::Managers,
     /// The wait-for graph, if deadlock detection is enabled.
     asks: Option<Asks>,

@@ -32,7 +32,7 @@ pub use repeat::repeat_on;
 #[cfg(feature = "http")]
 pub(crate) use requests::request;
 pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared};
-pub(crate) use stop_progress::{RunningStops, StopProgress};
+pub(crate) use stop_progress::{RunningStart, RunningStops, StopProgress};
 pub(crate) use transitions::{Supervision, Transitions, supervise};
 pub use weak::WeakPid;
 

@@ -251,6 +251,7 @@ impl NodeBuilder {
             groups: Groups::default(),
             dead_letters,
             drain: Default::default(),
+            store_hold: Default::default(),
             managers: Default::default(),
             asks: self.asks_timeout.map(Asks::new),
             numbers: AtomicU64::new(0),

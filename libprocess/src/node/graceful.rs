@@ -62,7 +62,8 @@ impl Node {
     ///
     /// [Keyed actors](crate::keyed) without a supervisor may save their state to other actors. Pools, and the actors that
     /// a key has asked in its `on_start` or `on_stop`, therefore wait in step 2 until the keys have stopped, or a quarter
-    /// of the timeout is left. That wait does not count against their own time.
+    /// of the timeout is left. That wait does not count against their own time. An actor that no `on_stop` has asked stops
+    /// earlier if the keys reject a message or make no progress. Keyed actors do not wait for other keyed actors.
     ///
     /// If step 1 ends with an idle node that still owes deferred replies, the timeout is extended by the time that it was
     /// idle, because a stop hook may be what answers them. See [`Process::REPLIES_WHEN_STOPPING`](crate::Process::REPLIES_WHEN_STOPPING).
@@ -103,16 +104,19 @@ impl Node {
         let began = self.now();
         *self.inner.drain.stop_deadline.lock() = Some(began + timeout.min(DEADLINE_MAX));
         let keyed = self.managers().unsupervised_keyed_with_actors();
-        let store_roots = if keyed.is_empty() { HashSet::new() } else { self.roots_of_stores(&keyed) };
+        let store_roots = if keyed.is_empty() { HashSet::new() } else { &self.hold_stores() - &keyed };
         let (stores, first): (Vec<_>, Vec<_>) =
             self.roots().into_iter().partition(|root| store_roots.contains(&root.identity()));
         first.iter().for_each(|process| process.shutdown());
+        stores.iter().for_each(|store| self.stop_when_released(store));
         let mut used = Duration::ZERO;
-        if !stores.is_empty() {
+        if stores.is_empty() {
+            self.release_stores();
+        } else {
             let managers = first.iter().filter(|process| keyed.contains(&process.identity()));
             self.clock().timeout(timeout.saturating_sub(margin), wait_for(managers.cloned().collect())).await;
+            self.release_stores();
             let stores_began = self.now();
-            stores.iter().for_each(|process| process.shutdown());
             if self.clock().timeout(timeout, wait_for(stores)).await.is_none() {
                 return false;
             }
@@ -127,14 +131,13 @@ impl Node {
         self.clock().timeout(timeout.saturating_sub(used), rest).await.is_some()
     }
 
-    /// Returns the identities of the actors without a supervisor to which keyed actors may save, or to their children.
-    fn roots_of_stores(&self, keyed: &HashSet<usize>) -> HashSet<usize> {
-        let mut roots = self.managers().unsupervised_pools();
-        for process in self.processes().iter().filter(|process| process.shared().serves_keys()) {
-            let lineage = process.shared().transitions().and_then(|transitions| transitions.lineage());
-            roots.insert(lineage.map_or(process.identity(), |lineage| lineage.root()));
-        }
-        &roots - keyed
+    fn stop_when_released(&self, root: &Arc<dyn AnyProcess>) {
+        let Some(released) = self.store_release(root, false) else { return root.shutdown() };
+        let root = Arc::clone(root);
+        self.run(async move {
+            released.await;
+            root.shutdown();
+        });
     }
 
     /// Returns when a graceful shutdown terminates the actors that it has asked to stop.

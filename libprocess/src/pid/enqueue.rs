@@ -37,7 +37,7 @@ fn enqueue<P: Process>(
     message: Envelope<Body<P>>,
 ) -> Result<Pushed, Envelope<Body<P>>> {
     if matches!(wakeup, Wakeup::Nearby) && lineage::is_in_keyed_hook() {
-        cell.set_serves_keys();
+        cell.note_asked_by_key();
     }
     // The work is registered first, so that a test clock cannot settle between the push and the scheduling.
     cell.node.begin_work();

@@ -32,7 +32,7 @@ impl Lineage {
         own.unwrap_or_else(|| Arc::new(Self { identity: actor.identity(), supervisor: None, keyed: None }))
     }
 
-    fn identities(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn identities(&self) -> impl Iterator<Item = usize> {
         std::iter::successors(Some(self), |actor| actor.supervisor.as_deref()).map(|actor| actor.identity)
     }
 

@@ -5,7 +5,7 @@ mod stats;
 use std::any::Any;
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-use std::sync::atomic::{AtomicBool, AtomicU32, Ordering, fence};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU32, Ordering, fence};
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
@@ -15,6 +15,7 @@ use tracing::error;
 
 use crate::mailbox::{self, Cell};
 use crate::node::Number;
+use crate::node::StoreRole;
 use crate::panic::Panic;
 use crate::routes::Routes;
 use crate::runner::Body;
@@ -57,7 +58,8 @@ pub(super) struct Extra {
     pub(super) messages: AtomicU32,
     pub(super) requests: AtomicU32,
     managed: AtomicBool,
-    serves_keys: AtomicBool,
+    /// A [`StoreRole`], or 0.
+    store_role: AtomicU8,
     transitions: OnceBox<Transitions>,
 }
 
@@ -314,14 +316,20 @@ impl Shared {
         self.extra().managed.store(true, Ordering::Release);
     }
 
-    /// Records that a keyed actor has asked this one while it started or stopped.
+    /// Records that the keyed actor that starts or stops on this thread asks this one.
     #[cold]
-    pub(crate) fn set_serves_keys(&self) {
-        self.extra().serves_keys.store(true, Ordering::Release);
+    pub(crate) fn note_asked_by_key(&self) {
+        let is_saving = super::lineage::stopping().is_some();
+        self.note_store_role(if is_saving { StoreRole::Certain } else { StoreRole::Probable });
     }
 
-    pub(crate) fn serves_keys(&self) -> bool {
-        self.extra.get().is_some_and(|extra| extra.serves_keys.load(Ordering::Acquire))
+    pub(crate) fn note_store_role(&self, role: StoreRole) {
+        self.extra().store_role.fetch_max(role as u8, Ordering::AcqRel);
+    }
+
+    pub(crate) fn store_role(&self) -> Option<StoreRole> {
+        let stored = self.extra.get()?.store_role.load(Ordering::Acquire);
+        [StoreRole::Probable, StoreRole::Certain].into_iter().find(|role| *role as u8 == stored)
     }
 
     pub(crate) fn is_managed(&self) -> bool {

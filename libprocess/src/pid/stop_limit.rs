@@ -30,6 +30,8 @@ enum State {
         began: Time,
         deadline: Timer,
         has_waited: bool,
+        /// The highest number of hooks that were seen running on the node.
+        sharers: u32,
     },
     Ended,
 }
@@ -87,15 +89,16 @@ impl StopLimit {
             progress.note_begin();
         }
         let deadline = self.check_stop_after(self.timeout, actor.shared());
-        *state = State::Stopping { began: actor.shared().node.now(), deadline, has_waited: false };
+        *state =
+            State::Stopping { began: actor.shared().node.now(), deadline, has_waited: false, sharers: 0 };
     }
 
     /// Records that the stop hook waits. If it has waited before, it has got ahead.
     pub(super) fn note_wait(&self) {
         let Some((progress, actor)) = self.progress.as_ref().zip(self.actor.upgrade()) else { return };
-        if let State::Stopping { has_waited, .. } = &mut *self.state.lock()
-            && std::mem::replace(has_waited, true)
-        {
+        let State::Stopping { has_waited, sharers, .. } = &mut *self.state.lock() else { return };
+        *sharers = progress.running().max(*sharers);
+        if std::mem::replace(has_waited, true) {
             progress.note_activity(actor.shared().node.now());
         }
     }
@@ -108,9 +111,13 @@ impl StopLimit {
     fn check_stop(self: &Arc<Self>) {
         let Some(actor) = self.actor.upgrade() else { return };
         let mut state = self.state.lock();
-        let State::Stopping { began, deadline, .. } = &mut *state else { return };
+        let State::Stopping { began, deadline, sharers, .. } = &mut *state else { return };
         let now = actor.shared().node.now();
-        match self.progress.as_ref().and_then(|it| it.next_check(it.latest_for(*began), now, self.timeout)) {
+        let extension = self.progress.as_ref().and_then(|progress| {
+            *sharers = progress.running().max(*sharers);
+            progress.next_check(progress.latest_for(*began), now, self.timeout, *sharers)
+        });
+        match extension {
             Some(wait) => *deadline = self.check_stop_after(wait, actor.shared()),
             None => {
                 drop(state);

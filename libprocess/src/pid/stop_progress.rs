@@ -2,7 +2,8 @@
 //!
 //! A stop that waits behind others for the store is slow but not stuck. Its timeout therefore runs from the end of the
 //! last stop that began no later than itself. Stops that take turns at the store all end late, so while any
-//! stop hook on the node gets ahead, the timeout is also multiplied by the number of stops that run there.
+//! stop hook on the node gets ahead, the timeout is also multiplied by the number of stops that run there. The starts
+//! of keyed actors count like stops, since they load from the same store.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -23,6 +24,17 @@ struct Activity {
     running: u32,
     /// When a hook last completed, or was woken and waited again.
     latest: Time,
+    /// How often that has happened.
+    steps: usize,
+}
+
+/// Counts a start as running until it is dropped.
+pub(crate) struct RunningStart(Arc<StopProgress>);
+
+impl Drop for RunningStart {
+    fn drop(&mut self) {
+        self.0.note_end();
+    }
 }
 
 pub(crate) struct StopProgress {
@@ -40,8 +52,15 @@ impl StopProgress {
         self.node.0.lock().running += 1;
     }
 
-    pub(super) fn note_activity(&self, now: Time) {
-        self.node.0.lock().latest = now;
+    pub(crate) fn begin_start(self: &Arc<Self>) -> RunningStart {
+        self.note_begin();
+        RunningStart(Arc::clone(self))
+    }
+
+    pub(crate) fn note_activity(&self, now: Time) {
+        let mut activity = self.node.0.lock();
+        activity.latest = now;
+        activity.steps = activity.steps.wrapping_add(1);
     }
 
     pub(super) fn note_end(&self) {
@@ -53,10 +72,27 @@ impl StopProgress {
         self.node.0.lock().latest
     }
 
-    /// Returns when to look again at a stop that has made no progress since a time, or `None` to cut it off.
-    pub(crate) fn next_check(&self, since: Time, now: Time, timeout: Duration) -> Option<Duration> {
-        let Activity { running, latest } = *self.node.0.lock();
-        let while_shared = timeout.saturating_mul(running.clamp(1, SHARERS_MAX)).saturating_sub(now - since);
+    /// Returns how often a hook on the node has got ahead. The number wraps around.
+    pub(crate) fn steps(&self) -> usize {
+        self.node.0.lock().steps
+    }
+
+    /// Returns the number of hooks that run on the node.
+    pub(crate) fn running(&self) -> u32 {
+        self.node.0.lock().running
+    }
+
+    /// Returns when to look again at a stop that has made no progress since a time, or `None` to cut it off. `sharers` is
+    /// the highest number of hooks that have run beside it.
+    pub(crate) fn next_check(
+        &self,
+        since: Time,
+        now: Time,
+        timeout: Duration,
+        sharers: u32,
+    ) -> Option<Duration> {
+        let latest = self.active_at();
+        let while_shared = timeout.saturating_mul(sharers.clamp(1, SHARERS_MAX)).saturating_sub(now - since);
         let while_silent = timeout.saturating_sub(now - since.max(latest).min(now));
         let left = while_shared.min(while_silent);
         (!left.is_zero()).then_some(left)

@@ -337,8 +337,22 @@ impl Supervisor {
     fn end(&mut self, cx: &mut Context<Self>, key: Key) {
         let Some(entry) = self.children.get_mut(&key) else { return };
         let generation = entry.generation;
-        if let Some(instance) = entry.instance.as_ref().filter(|_| self.plan.retains(key)) {
-            instance.shared().track_transitions().note_restarting();
+        let has_timeout = entry.child.shutdown().timeout().is_some();
+        if let Some(instance) = &entry.instance {
+            if self.plan.retains(key) {
+                instance.shared().track_transitions().note_restarting();
+            } else if let Some(released) = cx.node().store_release(instance, has_timeout) {
+                let supervisor = cx.pid();
+                cx.node().run(async move {
+                    released.await;
+                    supervisor.notify(move |supervisor, cx| {
+                        if supervisor.current(key, generation).is_some_and(|entry| entry.instance.is_some()) {
+                            supervisor.end(cx, key);
+                        }
+                    });
+                });
+                return;
+            }
         }
         // The instance enforces its own shutdown timeout.
         entry.child.end();

@@ -167,12 +167,18 @@ impl<P: Process> Managed<P> {
             && !self.is_keyed()
             && let Some(manager) = self.instance()
         {
-            manager.shared.set_serves_keys();
+            manager.shared.note_asked_by_key();
         }
         if lineage::starting().is_some()
             && let Some(mailbox) = self.mailbox()
         {
             mailbox.note_awaited();
+        }
+    }
+
+    pub(super) fn note_rejected(&self) {
+        if self.is_keyed() && !lineage::is_in_keyed_hook() {
+            self.node.note_message_for_closed_keys();
         }
     }
 

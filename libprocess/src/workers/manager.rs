@@ -18,6 +18,8 @@ use crate::{Context, Pid, Process};
 
 /// How long a shutdown paces stops of which none gets ahead.
 const SILENCE: Duration = Duration::from_millis(250);
+/// The stops that may run for each step that hooks have made in that time, so that a step takes about a second.
+const STOPS_PER_STEP: usize = 4;
 
 pub(crate) struct Manager<P> {
     managed: Arc<Managed<P>>,
@@ -124,7 +126,7 @@ impl<P: Process> Manager<P> {
     }
 
     fn limit_shutdown(&self, cx: &mut Context<Self>) {
-        cx.spawn_timer(SILENCE, Self::check_silence);
+        self.check_pace_later(cx);
         let until_deadline = cx.node().stop_deadline().and_then(|at| at.checked_duration_since(cx.now()));
         let explicit = self.managed.settings.shutdown.and_then(Shutdown::timeout);
         if let Some(limit) = until_deadline.into_iter().chain(explicit).min() {
@@ -133,17 +135,38 @@ impl<P: Process> Manager<P> {
         }
         let Some(timeout) = self.managed.settings.shutdown_timeout() else { return };
         self.managed.note_progress();
+        if self.managed.settings.lifetime != Lifetime::Permanent {
+            self.release_stores_if_stalled(cx, timeout / 2);
+        }
         cx.spawn_timer(timeout, move |manager, cx| manager.check_shutdown(cx, timeout));
     }
 
-    /// Ends the pacing if no stop gets ahead. Stops that take long without a shared store gain nothing from it.
-    fn check_silence(&mut self, cx: &mut Context<Self>) {
-        if self.managed.stop_progress.active_at() + SILENCE <= cx.now() && self.stops.last_waiting().is_some()
-        {
-            self.begin_all_stops(cx);
-        } else {
-            cx.spawn_timer(SILENCE, Self::check_silence);
+    /// Keys that make no progress may be waiting for the stop of an actor that waits for them.
+    fn release_stores_if_stalled(&self, cx: &mut Context<Self>, patience: Duration) {
+        let progress_at = self.managed.state.lock().progress_at.max(self.managed.stop_progress.active_at());
+        match patience.saturating_sub(cx.now() - progress_at.min(cx.now())) {
+            Duration::ZERO => cx.node().release_probable_stores(),
+            left => {
+                drop(cx.spawn_timer(left, move |manager, cx| manager.release_stores_if_stalled(cx, patience)))
+            }
         }
+    }
+
+    fn check_pace_later(&self, cx: &mut Context<Self>) {
+        let before = self.managed.stop_progress.steps();
+        cx.spawn_timer(SILENCE, move |manager, cx| {
+            manager.check_pace(cx, manager.managed.stop_progress.steps().wrapping_sub(before));
+        });
+    }
+
+    /// Stops that take long without a shared store gain nothing from pacing. Either none of them gets ahead, or most do.
+    fn check_pace(&mut self, cx: &mut Context<Self>, steps: usize) {
+        if steps == 0 && self.stops.last_waiting().is_some() {
+            return self.begin_all_stops(cx);
+        }
+        self.stops.widen(steps.saturating_mul(STOPS_PER_STEP));
+        self.advance(cx);
+        self.check_pace_later(cx);
     }
 
     fn begin_all_stops(&mut self, cx: &mut Context<Self>) {
@@ -156,8 +179,9 @@ impl<P: Process> Manager<P> {
 
     fn check_shutdown(&mut self, cx: &mut Context<Self>, timeout: Duration) {
         let progress_at = self.managed.state.lock().progress_at;
+        let stops = &self.managed.stop_progress;
         if self.managed.settings.shutdown.is_none()
-            && let Some(wait) = self.managed.stop_progress.next_check(progress_at, cx.now(), timeout)
+            && let Some(wait) = stops.next_check(progress_at, cx.now(), timeout, stops.running())
         {
             cx.spawn_timer(wait, move |manager, cx| manager.check_shutdown(cx, timeout));
             return;

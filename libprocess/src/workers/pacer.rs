@@ -71,6 +71,10 @@ impl<T> Pacer<T> {
         }
     }
 
+    pub(super) fn widen(&mut self, window: usize) {
+        self.window = self.window.max(window);
+    }
+
     /// Lets all waiting and later stops begin, within the user's limit.
     pub(super) fn open_window(&mut self) {
         self.window = usize::MAX;

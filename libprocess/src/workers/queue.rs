@@ -12,7 +12,7 @@ use super::slot::Slot;
 use super::{Factory, Lifetime, Managed};
 use crate::address::Ticket;
 use crate::bounded::{Backlog, Capacity, Consumers, Entry, Lost, Permit, Permits, Sink};
-use crate::pid::{Pushed, push_waking};
+use crate::pid::{Pushed, RunningStart, push_waking};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
 use crate::{Context, DeadLetterReason, Failure, Node, Pid, Process, Timer, Upid, trace};
@@ -33,6 +33,8 @@ pub(super) struct State<P> {
     pub(super) start_failure: Option<Failure>,
     /// The idle timer, for a queue with one worker.
     pub(super) idle_check: Option<Timer>,
+    /// Present while the worker of a key starts.
+    pub(super) start: Option<RunningStart>,
     /// The number of workers that have lost their state.
     pub(super) failed_workers: u64,
     /// Whether the stop hook of another key waits for a worker of this one.
@@ -57,6 +59,7 @@ impl<P: Process> WorkQueue<P> {
             roster,
             start_failure: None,
             idle_check: None,
+            start: None,
             failed_workers: 0,
             is_awaited_by_stop: false,
             idle_number: None,
@@ -139,6 +142,8 @@ impl<P: Process> WorkQueue<P> {
 
     fn worker_started(self: &Arc<Self>, slot: usize, cx: &Context<P>) {
         if let Lifetime::UntilIdleFor(timeout) = self.managed.settings.lifetime {
+            self.state.lock().start = None;
+            self.managed.stop_progress.note_activity(cx.now());
             return self.check_idle_after(timeout, slot, cx);
         }
         let all_have_started = self.state.lock().roster.all_have_started();
@@ -200,6 +205,9 @@ impl<P: Process> WorkQueue<P> {
 
     /// Reports messages that no worker will handle.
     pub(super) fn discard(&self, lost: Lost<P>) {
+        if self.managed.is_closed() && lost.entries.iter().any(|entry| entry.ticket.is_none()) {
+            self.managed.state.lock().failed_stops += 1;
+        }
         for _ in lost.entries.iter().filter(|entry| !entry.is_withdrawn()) {
             self.managed.node.note_abandoned_work();
             self.dead_letter(DeadLetterReason::Terminated);
@@ -217,6 +225,7 @@ impl<P: Process> WorkQueue<P> {
         let would_deadlock = is_ask && self.managed.is_restart_awaiting_caller();
         let enqueued = if would_deadlock { Err(entry) } else { this.enqueue(entry) };
         let Ok(Enqueued { slots, evicted }) = enqueued else {
+            self.managed.note_rejected();
             self.dead_letter(DeadLetterReason::Terminated);
             return false;
         };
@@ -281,7 +290,11 @@ impl<P: Process> Capacity for WorkQueue<P> {
     }
 
     fn is_closed(&self) -> bool {
-        self.managed.is_closed() || self.managed.has_ended() || self.managed.is_restart_awaiting_caller()
+        if self.managed.is_closed() {
+            self.managed.note_rejected();
+            return true;
+        }
+        self.managed.has_ended() || self.managed.is_restart_awaiting_caller()
     }
 
     fn permits(&self) -> Option<Permits> {

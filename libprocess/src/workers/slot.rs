@@ -64,7 +64,11 @@ impl<P: Process> Slot<P> {
             Ok(process) => process,
             Err(panic) => return self.exited(Exit::Panicked(panic.text().into())),
         };
-        self.queue.managed.state.lock().workers += 1;
+        let managed = &self.queue.managed;
+        managed.state.lock().workers += 1;
+        if managed.settings.lifetime != Lifetime::Permanent {
+            self.queue.state.lock().start = Some(managed.stop_progress.begin_start());
+        }
         let cell = cx.node().spawn_generated(process, |cell: &ProcessCell<P>| {
             supervise(&(Arc::clone(cell) as _), self.supervision(cx));
             self.queue.state.lock().roster.occupy(self.index, Pid { shared: Arc::clone(cell) });
@@ -132,6 +136,7 @@ impl<P: Process> Slot<P> {
         let mut state = self.queue.state.lock();
         let has_taken_job = state.roster.remove(self.index);
         self.queue.unlist(&mut state);
+        state.start = None;
         let idle_check = state.idle_check.take();
         drop(state);
         if let Some(idle_check) = idle_check {
@@ -163,10 +168,8 @@ impl<P: Process> Slot<P> {
             return log_start_failure(&failure, 0);
         }
         let _previous = state.start_failure.replace(failure.clone());
-        let fails_shutdown = self.queue.managed.is_closed() && state.backlog.has_untracked();
         let lost = state.backlog.take();
         drop(state);
-        self.queue.managed.state.lock().failed_stops += usize::from(fails_shutdown);
         log_start_failure(&failure, lost.entries.len());
         self.queue.discard(lost);
     }

@@ -1,6 +1,8 @@
 //! Keyed actors whose stop hooks are slow or use other actors, through shutdowns, restarts and evictions.
 
 use std::collections::BTreeMap;
+use std::future::Future;
+use std::pin::Pin;
 use std::sync::OnceLock;
 
 use libprocess::keyed::{Keyed, KeyedBuilder};
@@ -249,4 +251,135 @@ async fn shutdown_during_a_restart_is_not_undone() {
         sleep(MINUTE).await;
         assert!(!pool.tell(|_, _| ()), "{delay:?}");
     }
+}
+
+type Hook = Arc<dyn Fn() -> Pin<Box<dyn Future<Output = ()> + Send>> + Send + Sync>;
+
+/// A key that waits for the futures of its hooks, one after the other.
+#[derive(Clone, Default)]
+struct Hooked {
+    load: Vec<Hook>,
+    save: Vec<Hook>,
+    saves: Events,
+}
+
+impl Process for Hooked {
+    async fn on_start(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
+        for hook in &self.load {
+            hook().await;
+        }
+        Ok(())
+    }
+
+    async fn on_stop(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
+        for hook in &self.save {
+            hook().await;
+        }
+        self.saves.push("saved");
+        Ok(())
+    }
+}
+
+impl Hooked {
+    fn spawn(&self, node: &Node) -> Keyed<u32, Self> {
+        let key = self.clone();
+        Keyed::builder(MINUTE, move |_: &u32| key.clone()).spawn(node)
+    }
+}
+
+fn request_to<P: Process>(store: Pid<P>, takes: Duration) -> Hook {
+    Arc::new(move || {
+        let store = store.clone();
+        Box::pin(async move { store.ask_async(async move |_, _| sleep(takes).await).await.unwrap() })
+    })
+}
+
+fn pause(time: Duration) -> Hook {
+    Arc::new(move || Box::pin(sleep(time)))
+}
+
+#[tokio::test(start_paused = true)]
+async fn saves_that_wait_behind_loads_are_not_cut_off() {
+    for idle_keys in [0, 1, 100] {
+        let node = with_tokio_time().await;
+        let request = request_to(node.spawn(Table::default()), MOMENT / 2);
+        let key = Hooked { load: vec![request.clone()], save: vec![request; 2], ..Hooked::default() };
+        let keyed = key.spawn(&node);
+        assert!((0..idle_keys).all(|key| keyed.get(key).tell(|_, _| ())));
+        sleep(MINUTE - SECOND).await;
+        assert!((1000..4000).all(|key| keyed.get(key).tell(|_, _| ())));
+        if idle_keys > 0 {
+            sleep(10 * MINUTE).await;
+        }
+        keyed.shutdown().await.unwrap();
+        assert_eq!(key.saves.take().len(), 3000 + idle_keys as usize);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn independent_saves_of_many_steps_are_not_paced_in_a_shutdown() {
+    let node = with_tokio_time().await;
+    let key = Hooked { save: vec![pause(10 * MOMENT); 40], ..Hooked::default() };
+    let keyed = key.spawn(&node);
+    assert!((0..3000).all(|key| keyed.get(key).tell(|_, _| ())));
+    assert!(node.shutdown_gracefully(5 * SECOND).await);
+    assert_eq!(key.saves.take().len(), 3000);
+}
+
+#[tokio::test(start_paused = true)]
+async fn sender_beside_an_actor_from_which_keys_load_stops_with_the_keys() {
+    struct Sender(Arc<OnceLock<Keyed<u32, Hooked>>>, Events);
+    impl Process for Sender {
+        fn initialize(&mut self, cx: &mut Context<Self>) {
+            cx.spawn_interval(10 * MOMENT, |sender: &mut Self, _| {
+                if !sender.0.get().unwrap().get(0).tell(|_, _| ()) {
+                    sender.1.push("rejected");
+                }
+            });
+        }
+    }
+    // A sender that the supervisor stops last is noticed by its first rejected message.
+    for (is_started_first, expected) in [(false, 0), (true, 1)] {
+        let (node, keyed, rejected) = (with_tokio_time().await, Arc::new(OnceLock::new()), Events::default());
+        let (target, events) = (Arc::clone(&keyed), rejected.clone());
+        let sender = ChildSpec::new("sender", move || Sender(Arc::clone(&target), events.clone()));
+        let settings = ChildSpec::new("settings", Table::default);
+        let handle = settings.handle();
+        let tree = Supervisor::new(Strategy::OneForOne);
+        let tree = if is_started_first {
+            tree.child(sender).child(settings)
+        } else {
+            tree.child(settings).child(sender)
+        };
+        node.spawn(tree).started().await.unwrap();
+        let load = vec![request_to(handle.pid().unwrap(), MOMENT)];
+        let key = Hooked { load, save: vec![pause(SECOND)], ..Hooked::default() };
+        keyed.set(key.spawn(&node)).unwrap();
+        sleep(55 * MOMENT).await;
+        assert!(node.shutdown_gracefully(MINUTE).await);
+        assert_eq!((rejected.take().len(), key.saves.take().len()), (expected, 1));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn key_that_waits_for_the_stop_of_an_actor_from_which_it_loaded_is_saved() {
+    let node = with_tokio_time().await;
+    let broker = node.spawn(Table::default());
+    let key = Hooked { load: vec![request_to(broker.clone(), MOMENT)], ..Hooked::default() };
+    assert!(key.spawn(&node).get(1).tell_async(async move |_, _| drop(broker.wait().await)));
+    assert!(node.shutdown_gracefully(MINUTE).await);
+    assert_eq!(key.saves.take().len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn shutdown_fails_if_the_supervisor_stops_before_a_kept_message_is_handled() {
+    let node = with_tokio_time().await;
+    let (accounts, child) = Bank::with_saves_of(MOMENT).builder().supervised(&node, "accounts");
+    let restart = supervise(&node, child).await;
+    restart();
+    sleep(MOMENT).await;
+    assert!(accounts.get(1).tell(|account, _| account.value += 1));
+    let stopped = accounts.shutdown();
+    assert!(!node.shutdown_gracefully(SECOND).await);
+    assert!(stopped.await.is_err());
 }
