@@ -21,6 +21,7 @@ impl AgentProcess {
         let flags = &self.setup.flags;
         let settings = Settings {
             has_task_options: true,
+            has_task_options_2: true,
             image_providers: &flags.image_providers,
             isolation: &flags.isolation,
             has_bridge: flags.bridge_network.is_some(),

@@ -145,7 +145,9 @@ async fn ask(client: Client, agent: String) -> Result<BTreeSet<Feature>, ClientE
     let response =
         client.request(Method::POST, &format!("{agent}/{ROUTE_OF_TASK_OPTIONS}"), encoded, "-").await?;
     Ok(match response.status {
-        StatusCode::UNSUPPORTED_MEDIA_TYPE => Feature::ALL.into(),
+        StatusCode::UNSUPPORTED_MEDIA_TYPE => {
+            [Feature::TaskOptions, Feature::Images, Feature::Mounts, Feature::BridgeNetwork].into()
+        }
         _ => [Feature::Images, Feature::Mounts].into(),
     })
 }

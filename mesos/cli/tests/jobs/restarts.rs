@@ -99,7 +99,7 @@ fn api_refuses_an_update_that_no_agent_supports() {
     let listed = &shell.json("agents --features")["agents"][0];
     assert_eq!(
         (&listed["features"], &listed["release"]),
-        (&json!(["task_options"]), &json!(env!("CARGO_PKG_VERSION")))
+        (&json!(["task_options", "task_options_2"]), &json!(env!("CARGO_PKG_VERSION")))
     );
 
     let port = free_port();

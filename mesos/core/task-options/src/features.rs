@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 pub enum Feature {
     /// Its executors act on [`TaskOptions`](crate::TaskOptions). Other executors ignore them without an error.
     TaskOptions,
+    /// They also know the options and the template syntax that came with release 0.1.3.
+    TaskOptions2,
     /// It runs Docker and OCI images with the Mesos containerizer.
     Images,
     /// It mounts host paths and read-only volumes.
@@ -19,12 +21,14 @@ pub enum Feature {
 
 impl Feature {
     /// All features, which an agent of this release has if its flags enable them.
-    pub const ALL: [Self; 4] = [Self::TaskOptions, Self::Images, Self::Mounts, Self::BridgeNetwork];
+    pub const ALL: [Self; 5] =
+        [Self::TaskOptions, Self::TaskOptions2, Self::Images, Self::Mounts, Self::BridgeNetwork];
 
     /// Returns the name in announcements.
     pub fn name(self) -> &'static str {
         match self {
             Self::TaskOptions => "task_options",
+            Self::TaskOptions2 => "task_options_2",
             Self::Images => "images",
             Self::Mounts => "mounts",
             Self::BridgeNetwork => "bridge_network",
@@ -42,6 +46,9 @@ impl Feature {
             Self::TaskOptions => {
                 "support for init steps, sidecars, files and options of checks (release 0.1.2)"
             }
+            Self::TaskOptions2 => {
+                "support for the newer keys of files and sidecars, and for newer templates (release 0.1.3)"
+            }
             Self::Images => "image support (--image_providers=docker)",
             Self::Mounts => "support for mounts (--isolation=filesystem/linux)",
             Self::BridgeNetwork => "support for private networks (--bridge_network)",
@@ -54,6 +61,8 @@ impl Feature {
 pub struct Settings<'a> {
     /// Whether its release has task options.
     pub has_task_options: bool,
+    /// Whether it has those of release 0.1.3.
+    pub has_task_options_2: bool,
     /// The value of `--image_providers`.
     pub image_providers: &'a str,
     /// The value of `--isolation`.
@@ -69,6 +78,8 @@ impl<'a> Settings<'a> {
         Self {
             // This flag has a default value, and came with task options.
             has_task_options: flags.get("volume_freeze_timeout").is_some(),
+            // An agent that has them announces its features.
+            has_task_options_2: false,
             image_providers: text("image_providers"),
             isolation: text("isolation"),
             has_bridge: !text("bridge_network").is_empty(),
@@ -80,6 +91,7 @@ impl<'a> Settings<'a> {
         let lists = |list: &str, item: &str| list.split(',').any(|it| it.trim().eq_ignore_ascii_case(item));
         let has = |feature: &Feature| match feature {
             Feature::TaskOptions => self.has_task_options,
+            Feature::TaskOptions2 => self.has_task_options_2,
             Feature::Images => lists(self.image_providers, "docker"),
             Feature::Mounts => {
                 let file_systems = ["filesystem/linux", "filesystem/shared"];
@@ -99,6 +111,7 @@ mod tests {
     fn features_follow_from_the_flags() {
         let plain = Settings {
             has_task_options: false,
+            has_task_options_2: false,
             image_providers: "",
             isolation: "posix/cpu",
             has_bridge: false,

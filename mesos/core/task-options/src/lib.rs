@@ -19,6 +19,7 @@ use mesos_api::v1::TaskInfo;
 use serde::{Deserialize, Serialize};
 
 /// The options of a task. An unknown one is an error, because ignoring it would run something else.
+/// Those that release 0.1.2 lacks are therefore written only if they are used.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct TaskOptions {
@@ -58,32 +59,46 @@ pub struct Group {
 }
 
 /// A task of a group besides the main one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Member {
     /// Its name in messages.
     pub name: String,
     /// Its ID.
     pub task_id: String,
+    /// Whether a sidecar that exits starts again, instead of failing the main task. Its status then has `healthy` set to
+    /// false, until it has run for a while.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub restarts_alone: bool,
 }
 
 /// A file whose content comes from a [`template`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct File {
     /// Its name in messages.
     pub name: String,
     /// The template.
     pub template: String,
-    /// What follows when the file is rewritten.
+    /// What follows when endpoints change the file.
     pub on_change: OnChange,
+    /// Whether `template` is the content itself.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_literal: bool,
+    /// Its permissions, if they are not 0644.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mode: Option<u32>,
+    /// What follows when an [`Edit`](messages::Edit) changes the file. Without it, the file cannot be edited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_edit: Option<OnChange>,
 }
 
 /// The reaction to a rewritten file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OnChange {
     /// There is none.
+    #[default]
     Nothing,
     /// The main task gets the signal with this number.
     Signal(i32),

@@ -1,11 +1,26 @@
-//! The framework messages between a scheduler and an executor whose templates use endpoints.
+//! The framework messages between a scheduler and an executor whose templates use endpoints, or can be edited.
 //!
-//! Messages can be lost or reordered. The executor therefore responds to each [`Service`] with a [`Report`] of all
+//! Messages can be lost or reordered. The executor therefore responds to each [`Service`] and [`Edit`] with a [`Report`] of all
 //! that it has, and the scheduler repeats what differs. An executor that still lacks a service reports every second.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+
+/// The name of the [`Service`] that has one task for each instance of the executor's own job, healthy or not.
+pub const OWN_INSTANCES: &str = ".instances";
+
+/// The name under which a [`Report`] has the hash of the latest [`Edit`], once its files are written.
+pub const EDITED_FILES: &str = ".files";
+
+/// From the scheduler: the templates of the files that can be edited.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Edit {
+    /// Equal for equal templates.
+    pub hash: u64,
+    /// The templates, by the names of their files.
+    pub templates: BTreeMap<String, String>,
+}
 
 /// From the scheduler: the healthy tasks of a job.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,4 +74,5 @@ macro_rules! message {
 }
 
 message!(Service);
+message!(Edit);
 message!(Report);

@@ -8,25 +8,25 @@ mod filters;
 mod subset;
 #[cfg(test)]
 mod tests;
+mod trial;
 mod values;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 
 use minijinja::syntax::SyntaxConfig;
 use minijinja::{AutoEscape, Environment, ErrorKind, UndefinedBehavior};
 
-use crate::messages::{Service, ServiceTask};
+use crate::messages::Service;
+pub use trial::{Sample, Trial, TrialBudget};
 
 /// The maximum size of a template.
 pub const TEMPLATE_BYTES_MAX: usize = 64 << 10;
 /// The maximum size of a rendered file.
 pub const OUTPUT_BYTES_MAX: usize = 4 << 20;
 
-/// The number of instructions for rendering a file, and for a trial with a few endpoints of each job.
+/// The number of instructions for rendering a file.
 const INSTRUCTIONS_MAX: u64 = 2_000_000;
-const TRIAL_INSTRUCTIONS_MAX: u64 = 20_000;
-const TRIAL_ENDPOINTS: u32 = 5;
 
 /// Why a template is invalid, or cannot be rendered.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -63,10 +63,10 @@ impl From<minijinja::Error> for Error {
     }
 }
 
-/// A call of `endpoints`.
+/// A call of `endpoints` or `instances`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dependency {
-    /// The job's name.
+    /// The job's name, or [`OWN_INSTANCES`](crate::messages::OWN_INSTANCES).
     pub job: String,
     /// The port's name.
     pub port: String,
@@ -97,9 +97,7 @@ pub struct Inputs {
 #[derive(Clone, Debug)]
 pub struct Template {
     source: String,
-    dependencies: Vec<Dependency>,
-    lookups: Vec<Lookup>,
-    uses_secrets: bool,
+    uses: subset::Uses,
 }
 
 impl Template {
@@ -112,55 +110,24 @@ impl Template {
         if source.len() > TEMPLATE_BYTES_MAX {
             return Err(Error::at(1_usize, format!("a template has at most {TEMPLATE_BYTES_MAX} bytes")));
         }
-        let subset::Uses { dependencies, lookups, uses_secrets } = subset::check(source)?;
-        Ok(Self { source: source.to_owned(), dependencies, lookups, uses_secrets })
+        Ok(Self { source: source.to_owned(), uses: subset::check(source)? })
     }
 
     /// Returns the endpoints that it can use.
     pub fn dependencies(&self) -> &[Dependency] {
-        &self.dependencies
+        &self.uses.dependencies
     }
 
     /// Returns whether it can read a secret.
     pub fn uses_secrets(&self) -> bool {
-        self.uses_secrets
+        self.uses.uses_secrets
     }
 
-    /// Renders it with sample values for these variables and secrets, and for its endpoints.
-    ///
-    /// # Errors
-    ///
-    /// Fails if it reads another name, or cannot be rendered.
-    pub fn try_out(&self, env: BTreeMap<String, String>, secrets: BTreeSet<String>) -> Result<(), Error> {
-        for Lookup { table, name, line } in &self.lookups {
-            let exists = if *table == values::ENV { env.contains_key(name) } else { secrets.contains(name) };
-            if !exists {
-                return Err(Error::at(*line, format!("'{}' is not in '{table}'", name.escape_debug())));
-            }
-        }
-        let secrets = secrets.into_iter().map(|name| (name, "1".to_owned())).collect();
-        let inputs = Inputs { env, secrets, services: self.sample_services() };
-        self.render_within(&inputs, TRIAL_INSTRUCTIONS_MAX).map(drop)
-    }
-
-    fn sample_services(&self) -> BTreeMap<String, Service> {
-        let mut services = BTreeMap::<String, Service>::new();
-        for Dependency { job, port, .. } in &self.dependencies {
-            let sample = |instance| ServiceTask {
-                instance,
-                task_id: format!("{job}.{instance}.1"),
-                host: "192.0.2.1".to_owned(),
-                ports: BTreeMap::new(),
-            };
-            let service = services.entry(job.clone()).or_default();
-            if service.tasks.is_empty() {
-                service.tasks = (0..TRIAL_ENDPOINTS).map(sample).collect();
-            }
-            for task in &mut service.tasks {
-                task.ports.insert(port.clone(), 31000);
-            }
-        }
-        services
+    /// Returns whether a template needs [`Feature::TaskOptions2`](crate::features::Feature::TaskOptions2).
+    pub fn has_newer_syntax(source: &str) -> bool {
+        // This is called often, and parsing is slow.
+        let may_have = [values::INSTANCES, "+", "default"].iter().any(|word| source.contains(word));
+        may_have && Self::parse(source).is_ok_and(|template| template.uses.has_newer_syntax)
     }
 
     /// Returns the content of the file.
@@ -169,20 +136,23 @@ impl Template {
     ///
     /// Fails if it uses an undefined value, or exceeds a limit.
     pub fn render(&self, inputs: &Inputs) -> Result<Vec<u8>, Error> {
-        self.render_within(inputs, INSTRUCTIONS_MAX)
+        let (content, _) = self.render_within(inputs, INSTRUCTIONS_MAX)?;
+        Ok(content)
     }
 
-    fn render_within(&self, inputs: &Inputs, instructions: u64) -> Result<Vec<u8>, Error> {
+    /// Also returns the number of instructions that it took.
+    fn render_within(&self, inputs: &Inputs, instructions: u64) -> Result<(Vec<u8>, u64), minijinja::Error> {
         let mut environment = Environment::empty();
         environment.set_syntax(syntax());
         environment.set_auto_escape_callback(|_| AutoEscape::None);
         environment.set_undefined_behavior(UndefinedBehavior::Strict);
         environment.set_fuel(Some(instructions));
         filters::add_to(&mut environment);
-        let context = values::context(inputs, &self.dependencies);
+        let context = values::context(inputs, self.dependencies());
         let mut output = LimitedOutput(Vec::new());
-        environment.template_from_str(&self.source)?.render_captured_to(context, &mut output)?;
-        Ok(output.0)
+        let template = environment.template_from_str(&self.source)?;
+        let fuel = template.render_captured_to(context, &mut output)?.state().fuel_levels();
+        Ok((output.0, fuel.map_or(instructions, |(used, _)| used)))
     }
 }
 

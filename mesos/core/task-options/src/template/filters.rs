@@ -57,12 +57,10 @@ pub(super) fn add_to(environment: &mut Environment<'_>) {
         environment
             .add_filter(name, move |value: &Value, argument: Option<&str>| filter(value, argument, &budget));
     }
-    environment.add_filter(
-        "default",
-        |value: &Value, other: &Value| {
-            if value.is_undefined() { other.clone() } else { value.clone() }
-        },
-    );
+    environment.add_filter("default", |value: &Value, other: &Value, also_if_empty: Option<bool>| {
+        let is_missing = value.is_undefined() || also_if_empty == Some(true) && !value.is_true();
+        if is_missing { other.clone() } else { value.clone() }
+    });
     environment.add_filter("first", |value: &Value| -> Result<Value, Error> {
         Ok(value.try_iter()?.next().unwrap_or_default())
     });

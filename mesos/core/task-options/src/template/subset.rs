@@ -1,28 +1,42 @@
 //! Checks that a template stays within the subset, and finds what it uses. All that is not listed is refused.
 
+use std::collections::BTreeSet;
+
 use minijinja::machinery::ast::{BinOp, BinOpKind, Call, CallArg, Expr, Stmt};
 use minijinja::machinery::{Token, parse, tokenize};
 
 use super::filters::{FILTERS, TESTS};
-use super::values::{ENDPOINTS, ENV, SECRETS};
+use super::values::{ENDPOINTS, ENV, INSTANCES, SECRETS};
 use super::{Dependency, Error, Lookup, syntax};
+use crate::messages::OWN_INSTANCES;
 
 /// These limits keep the syntax tree shallow, because it is walked recursively.
 const TAG_TOKENS_MAX: usize = 64;
 const BLOCK_DEPTH_MAX: usize = 32;
 
 /// What a template reads.
-#[derive(Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Uses {
     pub(super) dependencies: Vec<Dependency>,
     pub(super) lookups: Vec<Lookup>,
     pub(super) uses_secrets: bool,
+    pub(super) computed: BTreeSet<Computed>,
+    /// Whether release 0.1.2 rejects it.
+    pub(super) has_newer_syntax: bool,
+}
+
+/// An input that a template does not just print, so that its value can decide whether the template works.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Computed {
+    Variable(String),
+    AnyVariable,
+    Secret,
 }
 
 pub(super) fn check(source: &str) -> Result<Uses, Error> {
     check_tokens(source)?;
     let tree = parse(source, "template", syntax())?;
-    let mut checker = Checker { uses: Uses::default(), names: vec![ENV, "loop"] };
+    let mut checker = Checker { uses: Uses::default(), names: ["loop"].into(), is_printing: false };
     checker.statement(&tree)?;
     Ok(checker.uses)
 }
@@ -63,7 +77,9 @@ fn check_tokens(source: &str) -> Result<(), Error> {
 struct Checker<'a> {
     uses: Uses,
     /// The variables that have been defined so far.
-    names: Vec<&'a str>,
+    names: BTreeSet<&'a str>,
+    /// Whether the current tag only prints a variable or a secret.
+    is_printing: bool,
 }
 
 /// Whether an expression may be undefined, because its value is tested or has a default.
@@ -88,6 +104,29 @@ fn is_number(expression: &Expr<'_>) -> bool {
     matches!(expression, Expr::Const(constant) if constant.value.is_number())
 }
 
+/// Returns whether the value of an expression cannot be a text or a list.
+fn is_numeric(expression: &Expr<'_>) -> bool {
+    match expression {
+        Expr::Filter(filter) => ["int", "length"].contains(&filter.name),
+        Expr::BinOp(operation) => matches!(operation.op, BinOpKind::Add | BinOpKind::Sub),
+        _ => is_number(expression),
+    }
+}
+
+/// Returns whether an expression is one variable or secret, with filters that accept any text.
+fn is_plain_text(expression: &Expr<'_>) -> bool {
+    match expression {
+        Expr::Filter(filter) if ["lower", "upper", "tojson", "urlencode"].contains(&filter.name) => {
+            filter.args.is_empty() && filter.expr.as_ref().is_some_and(is_plain_text)
+        }
+        Expr::GetAttr(access) => matches!(access.expr, Expr::Var(_)),
+        Expr::GetItem(access) => {
+            matches!(access.expr, Expr::Var(_)) && text_of(&access.subscript_expr).is_some()
+        }
+        _ => false,
+    }
+}
+
 impl<'a> Checker<'a> {
     fn statements(&mut self, statements: &[Stmt<'a>]) -> Result<(), Error> {
         statements.iter().try_for_each(|statement| self.statement(statement))
@@ -97,7 +136,12 @@ impl<'a> Checker<'a> {
         match statement {
             Stmt::Template(template) => self.statements(&template.children),
             Stmt::EmitRaw(_) => Ok(()),
-            Stmt::EmitExpr(emit) => self.required(&emit.expr),
+            Stmt::EmitExpr(emit) => {
+                self.is_printing = is_plain_text(&emit.expr);
+                self.required(&emit.expr)?;
+                self.is_printing = false;
+                Ok(())
+            }
             Stmt::IfCond(condition) => {
                 self.required(&condition.expr)?;
                 self.statements(&condition.true_body)?;
@@ -125,7 +169,7 @@ impl<'a> Checker<'a> {
     fn define(&mut self, target: &Expr<'a>) -> Result<(), Error> {
         match target {
             Expr::Var(variable) if ![ENV, SECRETS, ENDPOINTS].contains(&variable.id) => {
-                self.names.push(variable.id);
+                self.names.insert(variable.id);
                 Ok(())
             }
             _ => refuse(target, "expected the name of one new variable"),
@@ -141,11 +185,16 @@ impl<'a> Checker<'a> {
             Expr::Const(_) => Ok(()),
             Expr::Var(variable) if variable.id == SECRETS => {
                 self.uses.uses_secrets = true;
+                self.uses.computed.insert(Computed::Secret);
+                Ok(())
+            }
+            Expr::Var(variable) if variable.id == ENV => {
+                self.uses.computed.insert(Computed::AnyVariable);
                 Ok(())
             }
             Expr::Var(variable) if self.names.contains(&variable.id) => Ok(()),
             Expr::Var(variable) => {
-                let hint = "use env.NAME, secrets.NAME or endpoints(\"JOB\", \"PORT\")";
+                let hint = "use env.NAME, secrets.NAME, endpoints(\"JOB\", \"PORT\") or instances(\"PORT\")";
                 refuse(expression, format!("'{}' is undefined: {hint}", variable.id))
             }
             Expr::GetAttr(access) => self.access(&access.expr, Some(access.name), presence),
@@ -165,6 +214,7 @@ impl<'a> Checker<'a> {
             }
             Expr::Filter(filter) if FILTERS.contains(&filter.name) => {
                 let presence = if filter.name == "default" { Presence::Optional } else { Presence::Required };
+                self.uses.has_newer_syntax |= filter.name == "default" && filter.args.len() > 1;
                 filter.expr.iter().try_for_each(|input| self.expression(input, presence))?;
                 filter.args.iter().try_for_each(|argument| match argument {
                     CallArg::Pos(argument) => self.required(argument),
@@ -189,25 +239,34 @@ impl<'a> Checker<'a> {
     }
 
     fn access(&mut self, owner: &Expr<'a>, name: Option<&str>, presence: Presence) -> Result<(), Error> {
-        if let (Expr::Var(variable), Some(name), Presence::Required) = (owner, name, presence)
-            && let Some(table) = [ENV, SECRETS].into_iter().find(|table| *table == variable.id)
-        {
+        let is_owner = |table: &&str| matches!(owner, Expr::Var(variable) if variable.id == *table);
+        let (Some(table), Some(name)) = ([ENV, SECRETS].into_iter().find(is_owner), name) else {
+            return self.required(owner);
+        };
+        self.uses.uses_secrets |= table == SECRETS;
+        if presence == Presence::Required {
             let line = owner.span().start_line.into();
             self.uses.lookups.push(Lookup { table, name: name.to_owned(), line });
         }
-        self.required(owner)
+        if !self.is_printing {
+            let input = if table == ENV { Computed::Variable(name.to_owned()) } else { Computed::Secret };
+            self.uses.computed.insert(input);
+        }
+        Ok(())
     }
 
     fn operation(&mut self, operation: &BinOp<'a>) -> Result<(), Error> {
         let BinOp { op, left, right } = operation;
         match op {
-            BinOpKind::Add if !is_number(left) && !is_number(right) => {
+            BinOpKind::Add if !is_numeric(left) && !is_numeric(right) => {
                 refuse(left, "one side of '+' must be a number; write texts side by side instead")
             }
             BinOpKind::Mul | BinOpKind::Pow | BinOpKind::Concat => {
                 refuse(left, "'*', '**' and '~' are not supported; write texts side by side instead")
             }
             _ => {
+                self.uses.has_newer_syntax |=
+                    matches!(op, BinOpKind::Add) && !is_number(left) && !is_number(right);
                 self.required(left)?;
                 self.required(right)
             }
@@ -215,16 +274,33 @@ impl<'a> Checker<'a> {
     }
 
     fn call(&mut self, call: &Call<'a>) -> Result<(), Error> {
-        if !matches!(&call.expr, Expr::Var(function) if function.id == ENDPOINTS) {
-            return refuse(&call.expr, "the only function is endpoints(\"JOB\", \"PORT\")");
-        }
-        let names = match &call.args[..] {
-            [CallArg::Pos(job), CallArg::Pos(port)] => text_of(job).zip(text_of(port)),
-            _ => None,
+        let function = match &call.expr {
+            Expr::Var(function) => function.id,
+            _ => "",
         };
-        let Some((job, port)) = names else {
-            return refuse(&call.expr, "expected endpoints(\"JOB\", \"PORT\") with two quoted names");
+        let names: Vec<_> = call
+            .args
+            .iter()
+            .map(|argument| match argument {
+                CallArg::Pos(name) => text_of(name).filter(|name| *name != OWN_INSTANCES),
+                _ => None,
+            })
+            .collect();
+        let (job, port) = match (function, &names[..]) {
+            (ENDPOINTS, [Some(job), Some(port)]) => (*job, *port),
+            (INSTANCES, [Some(port)]) => (OWN_INSTANCES, *port),
+            (ENDPOINTS, _) => {
+                return refuse(&call.expr, "expected endpoints(\"JOB\", \"PORT\") with two quoted names");
+            }
+            (INSTANCES, _) => return refuse(&call.expr, "expected instances(\"PORT\") with a quoted name"),
+            _ => {
+                return refuse(
+                    &call.expr,
+                    "the only functions are endpoints(\"JOB\", \"PORT\") and instances(\"PORT\")",
+                );
+            }
         };
+        self.uses.has_newer_syntax |= function == INSTANCES;
         let line = call.expr.span().start_line.into();
         self.uses.dependencies.push(Dependency { job: job.to_owned(), port: port.to_owned(), line });
         Ok(())

@@ -1,4 +1,5 @@
 use super::*;
+use crate::messages::{OWN_INSTANCES, ServiceTask};
 
 fn inputs() -> Inputs {
     let task = |instance: u32, host: &str| ServiceTask {
@@ -11,7 +12,7 @@ fn inputs() -> Inputs {
     Inputs {
         env: [("TEXT".to_owned(), "{{ secrets.KEY }} <&>".to_owned())].into(),
         secrets: [("KEY".to_owned(), "a\"b@c".to_owned())].into(),
-        services: [("my-app".to_owned(), service)].into(),
+        services: [("my-app".to_owned(), service.clone()), (OWN_INSTANCES.to_owned(), service)].into(),
     }
 }
 
@@ -19,8 +20,32 @@ fn render(source: &str) -> Result<String, Error> {
     Ok(String::from_utf8(Template::parse(source)?.render(&inputs())?).unwrap())
 }
 
-fn try_out(source: &str) -> Result<(), Error> {
-    Template::parse(source)?.try_out(inputs().env, inputs().secrets.into_keys().collect())
+fn try_out(source: &str) -> Result<Trial, Error> {
+    let mut env = inputs().env;
+    env.insert("MODE".to_owned(), "1".to_owned());
+    let secrets = inputs().secrets.into_keys().collect();
+    let sample = Sample { env, unknown: ["MODE".to_owned()].into(), secrets, count: Some(2) };
+    Template::parse(source)?.try_out(&sample, &mut TrialBudget::default())
+}
+
+#[test]
+fn trial_refuses_only_what_fails_for_every_real_task() {
+    let is_inconclusive = |source| matches!(try_out(source), Ok(Trial::Inconclusive(_)));
+    assert!(is_inconclusive("{% if env.MODE == 'fast' %}{% set n = 1 %}{% endif %}{{ n }}"));
+    assert!(is_inconclusive("{{ ['a'][secrets.KEY | int] }}"));
+    assert_eq!(try_out("{{ endpoints('my-app', 'http')[6] }}"), Ok(Trial::Passed));
+    assert!(try_out("{{ env.MODE }} {{ secrets.KEY | tojson }} {{ env.TEXT | int }}").is_err());
+    assert!(try_out("{{ instances('http')[2] }}").is_err());
+}
+
+#[test]
+fn syntax_that_an_older_agent_rejects_is_recognized() {
+    for source in
+        ["{{ instances('a') }}", "{{ env.A | int + env.B | int }}", "{{ env.A | default('x', true) }}"]
+    {
+        assert!(Template::has_newer_syntax(source), "{source}");
+    }
+    assert!(!Template::has_newer_syntax("{% set instances = env.A | default(1) %}{{ instances + 1 }}"));
 }
 
 #[test]
@@ -40,10 +65,12 @@ fn templates_render_variables_secrets_and_endpoints() {
             "a\n  s1 10.0.0.1\n  s2 fd00::2\nb\n",
         ),
         ("{% for it in endpoints('gone', 'http') %}x{% else %}none{% endfor %}", "none"),
+        ("{{ instances('http') | join(' ') }}", "10.0.0.1:31000 [fd00::2]:31001"),
+        ("{{ '2' | int + env.TEXT | length + 1 }} {{ '' | default('x', true) }}", "24 x"),
         ("{% raw %}{{ x }}{% endraw %}", "{{ x }}"),
     ] {
         assert_eq!(render(source).as_deref(), Ok(expected), "{source}");
-        assert_eq!(try_out(source), Ok(()), "{source}");
+        assert_eq!(try_out(source), Ok(Trial::Passed), "{source}");
     }
 }
 
@@ -85,7 +112,6 @@ fn size_time_and_nesting_are_limited() {
     };
     for (source, expected) in [
         ("x".repeat(TEMPLATE_BYTES_MAX + 1), "at most 65536 bytes"),
-        (loops(30, ""), "too many steps"),
         (loops(33, ""), "can be nested"),
         (format!("{{% if 1 %}}{}{{% endif %}}", "{% elif 1 %}".repeat(5000)), "can be nested"),
         ("{% set a %}".repeat(5000), "recursion"),
@@ -94,7 +120,9 @@ fn size_time_and_nesting_are_limited() {
         let error = try_out(&source).unwrap_err();
         assert!(error.problem.contains(expected), "{expected}: {error}");
     }
+    assert!(matches!(try_out(&loops(30, "")), Ok(Trial::Inconclusive(_))));
     for (source, expected) in [
+        (loops(30, ""), "too many steps"),
         (loops(3, &"x".repeat(10_000)), "the file exceeds"),
         (format!("{{% set a = '\"' %}}{}", "{% set a = a | tojson %}".repeat(60)), "too much text"),
     ] {
@@ -102,7 +130,10 @@ fn size_time_and_nesting_are_limited() {
         assert!(error.problem.contains(expected), "{expected}: {error}");
     }
     let deepest = loops(1, &format!("{{{{ {}1{} }}}}", "(".repeat(31), ")".repeat(31)));
-    assert_eq!(try_out(&format!("{}{deepest}{}", "{% if 1 %}".repeat(31), "{% endif %}".repeat(31))), Ok(()));
+    assert_eq!(
+        try_out(&format!("{}{deepest}{}", "{% if 1 %}".repeat(31), "{% endif %}".repeat(31))),
+        Ok(Trial::Passed)
+    );
 }
 
 #[test]

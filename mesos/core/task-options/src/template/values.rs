@@ -8,11 +8,12 @@ use minijinja::Value;
 use minijinja::value::{Enumerator, Object};
 
 use super::{Dependency, Inputs};
-use crate::messages::ServiceTask;
+use crate::messages::{OWN_INSTANCES, ServiceTask};
 
 pub(super) const ENV: &str = "env";
 pub(super) const SECRETS: &str = "secrets";
 pub(super) const ENDPOINTS: &str = "endpoints";
+pub(super) const INSTANCES: &str = "instances";
 
 pub(super) fn context(inputs: &Inputs, dependencies: &[Dependency]) -> Value {
     let table = |entries: &BTreeMap<String, String>| Value::from(entries.clone());
@@ -22,13 +23,21 @@ pub(super) fn context(inputs: &Inputs, dependencies: &[Dependency]) -> Value {
         let endpoints = tasks.filter_map(|task| Endpoint::of(task, port)).map(Value::from_object);
         lists.entry((job.clone(), port.clone())).or_insert_with(|| endpoints.collect());
     }
+    let lists = Arc::new(lists);
+    let own_lists = Arc::clone(&lists);
     let endpoints = Value::from_function(move |job: String, port: String| {
         lists.get(&(job, port)).cloned().unwrap_or_default()
     });
-    Value::from_pairs([(ENV, table(&inputs.env)), (SECRETS, table(&inputs.secrets)), (ENDPOINTS, endpoints)])
+    let instances = Value::from_function(move |port: String| {
+        own_lists.get(&(OWN_INSTANCES.to_owned(), port)).cloned().unwrap_or_default()
+    });
+    let tables = [(ENV, table(&inputs.env)), (SECRETS, table(&inputs.secrets))];
+    // Without a call, the name is free for a variable.
+    let own = dependencies.iter().any(|it| it.job == OWN_INSTANCES).then_some((INSTANCES, instances));
+    Value::from_pairs(tables.into_iter().chain([(ENDPOINTS, endpoints)]).chain(own))
 }
 
-/// A port of a healthy task. It is printed as its address.
+/// A port of a task. It is printed as its address.
 #[derive(Debug)]
 struct Endpoint {
     instance: u32,

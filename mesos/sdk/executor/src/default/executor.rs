@@ -2,6 +2,7 @@
 
 mod files;
 mod order;
+mod sidecars;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -19,6 +20,7 @@ use mesos_checks::{Checked, Checks, Health};
 use mesos_os::Signal;
 use mesos_task_options::TaskOptions;
 use order::Order;
+use sidecars::Restarts;
 use uuid::Uuid;
 
 use super::container;
@@ -60,11 +62,13 @@ struct Task {
     checks: Option<Checks>,
     healthy: Option<bool>,
     check_status: Option<CheckStatusInfo>,
+    /// Set for a sidecar that starts again when it exits.
+    restarts: Option<Restarts>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Stage {
-    /// It waits for its group's files or init steps.
+    /// It waits for its group's files or init steps, or for its restart.
     Waiting,
     Launching,
     Launched,
@@ -101,6 +105,7 @@ impl DefaultExecutor {
         let mut status = tasks::status(&self.executor_id, &task.info.task_id, TaskState::TaskRunning);
         status.healthy = task.healthy;
         status.check_status = task.check_status;
+        status.message = task.restarts.as_ref().and_then(Restarts::problem);
         let container_id = Some(task.container_id.clone());
         status.container_status = Some(ContainerStatus { container_id, ..ContainerStatus::default() });
         status
@@ -145,6 +150,7 @@ impl DefaultExecutor {
                 checks: None,
                 healthy: None,
                 check_status: None,
+                restarts: None,
             };
             self.tasks.insert(task_id.clone(), task);
             self.update_state(driver, &task_id, TaskState::TaskStarting);
@@ -211,6 +217,9 @@ impl DefaultExecutor {
         }
         for (task_id, problem) in failed {
             log_line(&format!("Failed to launch the container of task {task_id}: {problem}"));
+            if self.has_restarted(&task_id) && self.schedule_restart(driver, &task_id, &problem) {
+                continue;
+            }
             self.send_terminal_update(driver, &task_id, |status, killed| {
                 let state = if killed { TaskState::TaskKilled } else { TaskState::TaskFailed };
                 status.state = state as i32;
@@ -260,6 +269,7 @@ impl DefaultExecutor {
         driver.run(checks.watch(report), |_, _, ()| ());
         task.checks = Some(checks);
         self.update_state(driver, task_id, TaskState::TaskRunning);
+        self.watch_restarted_sidecar(driver, task_id);
         self.allow_signals_after_start(driver, task_id);
     }
 
@@ -300,6 +310,13 @@ impl DefaultExecutor {
 
     fn ended(&mut self, driver: &Driver<Self>, task_id: &TaskId, ended: Result<Option<Termination>, String>) {
         let Some(info) = self.tasks.get(task_id).map(|task| task.info.clone()) else { return };
+        if let Ok(ended) = &ended {
+            let mut status = TaskStatus::default();
+            container::set_terminal_status(&mut status, ended.as_ref(), false);
+            if self.schedule_restart(driver, task_id, status.message()) {
+                return;
+            }
+        }
         self.send_terminal_update(driver, task_id, |status, killed| match ended {
             Ok(ended) => {
                 container::set_terminal_status(status, ended.as_ref(), killed);
@@ -458,7 +475,7 @@ impl Executor for DefaultExecutor {
     }
 
     fn message(&mut self, _driver: &Driver<Self>, data: Vec<u8>) {
-        self.receive_service(&data);
+        self.receive_message(&data);
     }
 
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, kill_policy: Option<KillPolicy>) {

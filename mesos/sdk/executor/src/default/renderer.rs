@@ -7,9 +7,11 @@ use std::io::{self, Seek, Write};
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
-use mesos_task_options::messages::Service;
+use mesos_task_options::messages::{EDITED_FILES, Edit, Service};
 use mesos_task_options::template::{self, Inputs, Template};
 use mesos_task_options::{File, OnChange, SHARED_DIRECTORY, directory_path, file_path};
+
+const DEFAULT_MODE: u32 = 0o644;
 
 pub(super) struct Renderer {
     sandbox: PathBuf,
@@ -19,12 +21,16 @@ pub(super) struct Renderer {
     inputs: Inputs,
     /// The address that replaces a loopback address of an endpoint.
     host: Option<String>,
+    /// The hash of the latest edit.
+    edit: Option<u64>,
 }
 
 struct Rendered {
-    name: String,
-    template: Result<Template, template::Error>,
-    on_change: OnChange,
+    options: File,
+    /// `None` for a literal file.
+    template: Option<Result<Template, template::Error>>,
+    /// Whether the content is still that of an earlier template.
+    is_edited: bool,
     /// What the file holds, once it exists.
     content: Option<Vec<u8>>,
 }
@@ -35,6 +41,9 @@ pub(super) struct Outcome {
     /// Whether all files exist.
     pub(super) is_complete: bool,
     pub(super) has_dependencies: bool,
+    pub(super) is_editable: bool,
+    /// Whether an edit has changed a file.
+    pub(super) has_edited: bool,
     /// The reactions to the files that have been rewritten.
     pub(super) changes: Vec<OnChange>,
     pub(super) restart_hash: u64,
@@ -58,13 +67,26 @@ impl Renderer {
         inputs: Inputs,
         host: Option<String>,
     ) -> Self {
-        let files = files.into_iter().map(|File { name, template, on_change }| Rendered {
-            name,
-            template: Template::parse(&template),
-            on_change,
+        let files = files.into_iter().map(|options| Rendered {
+            template: parse(&options),
+            options,
+            is_edited: false,
             content: None,
         });
-        Self { sandbox, files: files.collect(), directories: Some(directories), inputs, host }
+        Self { sandbox, files: files.collect(), directories: Some(directories), inputs, host, edit: None }
+    }
+
+    pub(super) fn edit(&mut self, mut edit: Edit) {
+        self.edit = Some(edit.hash);
+        for file in self.files.iter_mut().filter(|file| file.options.on_edit.is_some()) {
+            if let Some(template) =
+                edit.templates.remove(&file.options.name).filter(|it| *it != file.options.template)
+            {
+                file.options.template = template;
+                file.template = parse(&file.options);
+                file.is_edited = true;
+            }
+        }
     }
 
     pub(super) fn receive(&mut self, mut service: Service) {
@@ -92,28 +114,49 @@ impl Renderer {
         }
         let mut hasher = DefaultHasher::new();
         for (index, file) in self.files.iter_mut().enumerate() {
+            let File { on_change, on_edit, .. } = file.options;
+            let on_edit = on_edit.filter(|_| file.is_edited);
             match file.refresh(&self.sandbox.join(file_path(index)), &self.inputs) {
-                Ok(true) => outcome.changes.push(file.on_change),
+                Ok(true) => {
+                    outcome.changes.push(on_edit.unwrap_or(on_change));
+                    outcome.has_edited |= on_edit.is_some();
+                }
                 Ok(false) => {}
-                Err(error) => outcome.error = Some(format!("Failed to render '{}': {error}", file.name)),
+                Err(error) => {
+                    outcome.error = Some(format!("Failed to render '{}': {error}", file.options.name))
+                }
             }
-            if file.on_change == OnChange::Restart {
+            if on_change == OnChange::Restart {
                 file.content.hash(&mut hasher);
             }
         }
+        let mut hashes: BTreeMap<_, _> =
+            self.inputs.services.iter().map(|(job, service)| (job.clone(), service.hash)).collect();
+        if let Some(hash) = self.edit.filter(|_| self.files.iter().all(|file| !file.is_edited)) {
+            hashes.insert(EDITED_FILES.to_owned(), hash);
+        }
         Outcome {
+            is_editable: self.files.iter().any(|file| file.options.on_edit.is_some()),
             is_complete: self.files.iter().all(|file| file.content.is_some()),
             has_dependencies: self.files.iter().flat_map(Rendered::jobs).next().is_some(),
             restart_hash: hasher.finish(),
-            hashes: self.inputs.services.iter().map(|(job, service)| (job.clone(), service.hash)).collect(),
+            hashes,
             ..outcome
         }
     }
 }
 
+fn parse(file: &File) -> Option<Result<Template, template::Error>> {
+    (!file.is_literal).then(|| Template::parse(&file.template))
+}
+
 impl Rendered {
     fn jobs(&self) -> impl Iterator<Item = &str> {
-        self.template.iter().flat_map(Template::dependencies).map(|dependency| dependency.job.as_str())
+        self.template
+            .iter()
+            .flatten()
+            .flat_map(Template::dependencies)
+            .map(|dependency| dependency.job.as_str())
     }
 
     /// Returns whether the file has changed.
@@ -121,13 +164,17 @@ impl Rendered {
         if !self.jobs().all(|job| inputs.services.contains_key(job)) {
             return Ok(false);
         }
-        let content = self.template.as_ref().map_err(Clone::clone)?.render(inputs)?;
-        if self.content.as_ref() == Some(&content) {
-            return Ok(false);
+        let content = match &self.template {
+            Some(template) => template.as_ref().map_err(Clone::clone)?.render(inputs)?,
+            None => self.options.template.clone().into_bytes(),
+        };
+        let is_outdated = self.content.as_ref() != Some(&content);
+        if is_outdated {
+            overwrite(path, &content, self.options.mode.unwrap_or(DEFAULT_MODE))?;
+            self.content = Some(content);
         }
-        overwrite(path, &content)?;
-        self.content = Some(content);
-        Ok(true)
+        self.is_edited = false;
+        Ok(is_outdated)
     }
 }
 
@@ -145,9 +192,12 @@ fn create_directories(sandbox: &Path, count: usize) -> io::Result<()> {
 }
 
 /// Writes in place, because a mount of the file would not follow a rename.
-fn overwrite(path: &Path, content: &[u8]) -> io::Result<()> {
+fn overwrite(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
+    if path.exists() {
+        mesos_os::set_mode(path, mode | 0o200)?;
+    }
     let mut file = OpenOptions::new().write(true).create(true).truncate(false).open(path)?;
-    mesos_os::set_mode(path, 0o644)?;
+    mesos_os::set_mode(path, mode)?;
     // The file grows first, so that a full disk leaves the old content.
     let old_length = file.seek(io::SeekFrom::End(0))?;
     let (start, growth) =
@@ -178,10 +228,44 @@ mod tests {
     }
 
     #[test]
+    fn edit_is_confirmed_once_its_file_is_written() {
+        let sandbox = tempfile::tempdir().unwrap();
+        let on_edit = Some(OnChange::Signal(1));
+        let files = vec![
+            File { name: "a".to_owned(), template: "{{ 1 }}".to_owned(), on_edit, ..File::default() },
+            File {
+                name: "b".to_owned(),
+                template: "{{ 1 }}".to_owned(),
+                is_literal: true,
+                ..File::default()
+            },
+        ];
+        let mut renderer = Renderer::new(sandbox.path().to_owned(), files, 0, Inputs::default(), None);
+        let content = |index| fs::read_to_string(sandbox.path().join(file_path(index))).unwrap();
+        assert!(renderer.refresh().is_complete);
+        assert_eq!([content(0), content(1)], ["1", "{{ 1 }}"]);
+
+        let mut edit = |hash, template: &str| {
+            renderer.edit(Edit { hash, templates: [("a".to_owned(), template.to_owned())].into() });
+            let outcome = renderer.refresh();
+            (outcome.hashes.get(EDITED_FILES).copied(), outcome.changes)
+        };
+        assert_eq!(edit(1, "{{ 1 }}"), (Some(1), vec![]));
+        assert_eq!(edit(2, "{{ env.NONE }}"), (None, vec![]));
+        assert_eq!(edit(3, "{{ 3 }}"), (Some(3), vec![OnChange::Signal(1)]));
+        assert_eq!(content(0), "3");
+    }
+
+    #[test]
     fn file_follows_its_endpoints_and_survives_a_failed_template() {
         let sandbox = tempfile::tempdir().unwrap();
         let template = "{{ endpoints('db', 'sql')[0] }}".to_owned();
-        let files = vec![File { name: "app.conf".to_owned(), template, on_change: OnChange::Restart }];
+        let files = vec![File {
+            name: "app.conf".to_owned(),
+            template,
+            on_change: OnChange::Restart,
+            ..File::default()
+        }];
         let mut renderer = Renderer::new(
             sandbox.path().to_owned(),
             files,

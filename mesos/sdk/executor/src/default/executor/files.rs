@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use mesos_api::v1::TaskId;
 use mesos_os::Signal;
-use mesos_task_options::messages::{Report, Service};
+use mesos_task_options::messages::{Edit, Report, Service};
 use mesos_task_options::template::Inputs;
 use mesos_task_options::{File, OnChange, SECRET_PREFIX};
 use tokio::sync::mpsc;
@@ -25,13 +25,32 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 /// How long a task without a health check gets to install its signal handlers.
 const SIGNAL_DELAY: Duration = Duration::from_secs(2);
 /// The number of messages that wait for the renderer. The scheduler repeats those that are dropped.
-const QUEUED_SERVICES_MAX: usize = 256;
+const QUEUED_MESSAGES_MAX: usize = 256;
 
 /// The address at which a container on the agent's bridge reaches its host.
 const HOST_VARIABLE: &str = "MESOS_HOST_IP";
 
+/// A message from the scheduler.
+enum Message {
+    Service(Service),
+    Edit(Edit),
+}
+
+impl Message {
+    fn decode(data: &[u8]) -> Option<Self> {
+        Service::decode(data).map(Self::Service).or_else(|| Edit::decode(data).map(Self::Edit))
+    }
+
+    fn apply_to(self, renderer: &mut Renderer) {
+        match self {
+            Self::Service(service) => renderer.receive(service),
+            Self::Edit(edit) => renderer.edit(edit),
+        }
+    }
+}
+
 pub(super) struct Files {
-    services: mpsc::Sender<Service>,
+    messages: mpsc::Sender<Message>,
     phase: Phase,
     /// The hash of the files that ask for a restart.
     restart_hash: u64,
@@ -67,10 +86,10 @@ fn secrets() -> BTreeMap<String, String> {
     variables.collect()
 }
 
-/// Renders the files at once, and again for each change of a service.
+/// Renders the files at once, and again after each message.
 async fn keep_current(
     mut renderer: Renderer,
-    mut services: mpsc::Receiver<Service>,
+    mut messages: mpsc::Receiver<Message>,
     driver: Driver<DefaultExecutor>,
 ) {
     loop {
@@ -86,13 +105,13 @@ async fn keep_current(
             Outcome { .. } => Duration::MAX,
         };
         driver.tell(|executor, driver| executor.files_refreshed(driver, outcome));
-        match timeout(wait, services.recv()).await {
-            Ok(Some(service)) => renderer.receive(service),
+        match timeout(wait, messages.recv()).await {
+            Ok(Some(message)) => message.apply_to(&mut renderer),
             Ok(None) => return,
             Err(_) => {}
         }
-        while let Ok(service) = services.try_recv() {
-            renderer.receive(service);
+        while let Ok(message) = messages.try_recv() {
+            message.apply_to(&mut renderer);
         }
     }
 }
@@ -111,10 +130,10 @@ impl DefaultExecutor {
         let inputs = Inputs { env, secrets: secrets(), services: BTreeMap::new() };
         let host = std::env::var(HOST_VARIABLE).ok();
         let renderer = Renderer::new(self.sandbox.clone(), files, directories, inputs, host);
-        let (services, received) = mpsc::channel(QUEUED_SERVICES_MAX);
+        let (messages, received) = mpsc::channel(QUEUED_MESSAGES_MAX);
         driver.run(keep_current(renderer, received, driver.clone()), |_, _, ()| ());
         Files {
-            services,
+            messages,
             phase: Phase::Preparing { deadline: Instant::now() + START_TIMEOUT },
             restart_hash: 0,
             error: None,
@@ -122,9 +141,9 @@ impl DefaultExecutor {
         }
     }
 
-    pub(super) fn receive_service(&self, data: &[u8]) {
-        if let (Some(order), Some(service)) = (&self.order, Service::decode(data)) {
-            let _ = order.files.services.try_send(service);
+    pub(super) fn receive_message(&self, data: &[u8]) {
+        if let (Some(order), Some(message)) = (&self.order, Message::decode(data)) {
+            let _ = order.files.messages.try_send(message);
         }
     }
 
@@ -134,13 +153,29 @@ impl DefaultExecutor {
         };
         let main = order.main.clone();
         let files = &mut order.files;
-        let Outcome { is_complete, has_dependencies, changes, restart_hash, hashes, error } = outcome;
+        let Outcome {
+            is_complete,
+            has_dependencies,
+            is_editable,
+            has_edited,
+            changes,
+            restart_hash,
+            hashes,
+            error,
+        } = outcome;
         if let Some(error) = error.as_ref().filter(|_| error != files.error) {
             log_line(error);
         }
         files.error.clone_from(&error);
+        if has_edited
+            && !files.needs_restart()
+            && let Phase::InUse { restart_hash: in_use, .. } = &mut files.phase
+        {
+            // An edit has its own reaction.
+            *in_use = restart_hash;
+        }
         files.restart_hash = restart_hash;
-        if has_dependencies && self.connected {
+        if (has_dependencies || is_editable) && self.connected {
             driver.message(
                 Report { hashes, needs_restart: files.needs_restart(), error: error.clone() }.encode(),
             );

@@ -8,6 +8,7 @@ use mesos_task_options::labels::{self, FAILED_MEMBER_LABEL};
 use mesos_task_options::{Group, Member};
 
 use super::files::Files;
+use super::sidecars::Restarts;
 use super::{DefaultExecutor, Task};
 use crate::Driver;
 use crate::task_options::OptionsError;
@@ -74,6 +75,11 @@ impl DefaultExecutor {
             task_ids.iter().filter(|id| *id != main).map(|id| id.value.as_str()).collect();
         if members.len() != others.len() || BTreeSet::from_iter(members) != others {
             return Err(OptionsError::Members);
+        }
+        for sidecar in group.sidecars.iter().filter(|sidecar| sidecar.restarts_alone) {
+            if let Some(task) = self.tasks.get_mut(&TaskId::from(sidecar.task_id.as_str())) {
+                task.restarts = Some(Restarts::default());
+            }
         }
         let files = self.prepare_files(driver, main, group.files, group.directories);
         self.order = Some(Order {

@@ -157,7 +157,8 @@ async fn health_check_command_runs_in_the_tasks_container_and_is_removed() {
 
 /// Launches a group of a main task, one init step and one sidecar with these commands.
 async fn launch_ordered(f: &mut Fixture, [main, init, sidecar]: [&str; 3]) {
-    let member = |name: &str| Member { name: name.to_owned(), task_id: name.to_owned() };
+    let member =
+        |name: &str| Member { name: name.to_owned(), task_id: name.to_owned(), restarts_alone: false };
     let group = Group { init: vec![member("init")], sidecars: vec![member("sidecar")], ..Group::default() };
     let mut main = task("main", main);
     TaskOptions { group: Some(group), ..TaskOptions::default() }.add_to(&mut main);
@@ -215,5 +216,29 @@ async fn kill_during_an_init_step_ends_the_whole_group() {
     f.agent.kill("main", None).await;
     f.expect_all(&[("init", killed), ("sidecar", killed)]).await;
     f.expect_all(&[("main", killed)]).await;
+    assert_eq!(ended(f.running).await, Ok(()));
+}
+
+#[tokio::test]
+async fn sidecar_restarts_alone_in_a_new_container() {
+    let (running, killed) = (TaskState::TaskRunning, TaskState::TaskKilled);
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    let sidecar = Member { name: "sidecar".to_owned(), task_id: "sidecar".to_owned(), restarts_alone: true };
+    let mut main = task("main", "serve");
+    let group = Group { sidecars: vec![sidecar], ..Group::default() };
+    TaskOptions { group: Some(group), ..TaskOptions::default() }.add_to(&mut main);
+    f.agent.launch_group(vec![main, task("sidecar", "export")]).await;
+    f.expect_all(&["main", "sidecar"].map(|id| (id, TaskState::TaskStarting))).await;
+    f.expect_all(&[("main", running), ("sidecar", running)]).await;
+
+    f.agent.end("export", 1 << 8).await;
+    let exited = f.expect_all(&[("sidecar", running)]).await.remove(0);
+    assert_eq!((exited.healthy, exited.message()), (Some(false), "Command exited with status 1"));
+    let restarted = f.expect_all(&[("sidecar", running)]).await.remove(0);
+    assert_ne!(restarted.container_status, exited.container_status);
+    assert_eq!(f.agent.nested("serve").await, [(vec![], false)]);
+
+    f.agent.kill("main", None).await;
+    f.expect_all(&[("sidecar", killed), ("main", killed)]).await;
     assert_eq!(ended(f.running).await, Ok(()));
 }
