@@ -561,13 +561,6 @@ impl ::core::hash::Hash for crate::csi::state::VolumeState {
         self.node_publish_required.hash(state);
     }
 }
-impl Eq for crate::ext::v1::AgentDirectory {}
-impl ::core::hash::Hash for crate::ext::v1::AgentDirectory {
-    fn hash<H: ::core::hash::Hasher>(&self, state: &mut H) {
-        self.agents.hash(state);
-        self.may_be_incomplete.hash(state);
-    }
-}
 impl Eq for crate::ext::v1::AgentCall {}
 impl ::core::hash::Hash for crate::ext::v1::AgentCall {
     fn hash<H: ::core::hash::Hasher>(&self, state: &mut H) {

@@ -13985,6 +13985,87 @@ impl ReadJson for crate::csi::state::VolumeState {
         Ok(())
     }
 }
+impl WriteJson for crate::ext::v1::Amount {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"name\":", &self.name);
+        writer.member("\"value\":", &self.value);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::Amount {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "name" => reader.required(&mut self.name, &mut seen, 1),
+            "value" => reader.required(&mut self.value, &mut seen, 2),
+            _ => reader.skip(),
+        })?;
+        if seen == 3 { Ok(()) } else { Err(reader.missing(seen, &[("name", "name"), ("value", "value"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::QuotaConfig {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"role\":", &self.role);
+        writer.list("\"guarantees\":", &self.guarantees);
+        writer.list("\"limits\":", &self.limits);
+        writer.optional("\"principal\":", &self.principal);
+        writer.optional("\"guarantee_is_limit\":", &self.guarantee_is_limit);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::QuotaConfig {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "role" => reader.required(&mut self.role, &mut seen, 1),
+            "guarantees" => reader.list(&mut self.guarantees),
+            "limits" => reader.list(&mut self.limits),
+            "principal" => reader.optional(&mut self.principal),
+            "guarantee_is_limit" => reader.optional(&mut self.guarantee_is_limit),
+            _ => reader.skip(),
+        })?;
+        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("role", "role"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::DeactivatedAgent {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"agent_id\":", &self.agent_id);
+        writer.optional("\"drain_info\":", &self.drain_info);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::DeactivatedAgent {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
+            "drain_info" => reader.optional(&mut self.drain_info),
+            _ => reader.skip(),
+        })?;
+        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::Registry {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.list("\"quota_configs\":", &self.quota_configs);
+        writer.list("\"deactivated_agents\":", &self.deactivated_agents);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::Registry {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "quota_configs" => reader.list(&mut self.quota_configs),
+            "deactivated_agents" => reader.list(&mut self.deactivated_agents),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
 impl WriteJson for crate::ext::v1::AgentAnnouncement {
     fn write(&self, writer: &mut Writer) {
         writer.open();
@@ -14026,6 +14107,7 @@ impl WriteJson for crate::ext::v1::AgentDirectory {
         writer.open();
         writer.list("\"agents\":", &self.agents);
         writer.optional("\"may_be_incomplete\":", &self.may_be_incomplete);
+        writer.optional("\"quota_usage\":", &self.quota_usage);
         writer.close();
     }
 }
@@ -14034,6 +14116,7 @@ impl ReadJson for crate::ext::v1::AgentDirectory {
         reader.object(&mut |reader, key| match key {
             "agents" => reader.list(&mut self.agents),
             "may_be_incomplete" => reader.optional(&mut self.may_be_incomplete),
+            "quota_usage" => reader.optional(&mut self.quota_usage),
             _ => reader.skip(),
         })?;
         Ok(())
@@ -14066,6 +14149,47 @@ impl ReadJson for crate::ext::v1::agent_directory::Agent {
             _ => reader.skip(),
         })?;
         if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::QuotaUsage {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.list("\"roles\":", &self.roles);
+        writer.list("\"available_headroom\":", &self.available_headroom);
+        writer.list("\"required_headroom\":", &self.required_headroom);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::QuotaUsage {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "roles" => reader.list(&mut self.roles),
+            "available_headroom" => reader.list(&mut self.available_headroom),
+            "required_headroom" => reader.list(&mut self.required_headroom),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::quota_usage::Role {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"role\":", &self.role);
+        writer.list("\"remaining_limits\":", &self.remaining_limits);
+        writer.list("\"remaining_guarantees\":", &self.remaining_guarantees);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::quota_usage::Role {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "role" => reader.required(&mut self.role, &mut seen, 1),
+            "remaining_limits" => reader.list(&mut self.remaining_limits),
+            "remaining_guarantees" => reader.list(&mut self.remaining_guarantees),
+            _ => reader.skip(),
+        })?;
+        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("role", "role"), ])) }
     }
 }
 impl WriteJson for crate::ext::v1::AgentCall {
@@ -14208,87 +14332,6 @@ impl ReadJson for crate::ext::v1::HeldLayer {
         reader.object(&mut |reader, key| match key {
             "bytes" => reader.optional(&mut self.bytes),
             "reasons" => reader.list(&mut self.reasons),
-            _ => reader.skip(),
-        })?;
-        Ok(())
-    }
-}
-impl WriteJson for crate::ext::v1::Amount {
-    fn write(&self, writer: &mut Writer) {
-        writer.open();
-        writer.member("\"name\":", &self.name);
-        writer.member("\"value\":", &self.value);
-        writer.close();
-    }
-}
-impl ReadJson for crate::ext::v1::Amount {
-    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        let mut seen = 0;
-        reader.object(&mut |reader, key| match key {
-            "name" => reader.required(&mut self.name, &mut seen, 1),
-            "value" => reader.required(&mut self.value, &mut seen, 2),
-            _ => reader.skip(),
-        })?;
-        if seen == 3 { Ok(()) } else { Err(reader.missing(seen, &[("name", "name"), ("value", "value"), ])) }
-    }
-}
-impl WriteJson for crate::ext::v1::QuotaConfig {
-    fn write(&self, writer: &mut Writer) {
-        writer.open();
-        writer.member("\"role\":", &self.role);
-        writer.list("\"guarantees\":", &self.guarantees);
-        writer.list("\"limits\":", &self.limits);
-        writer.optional("\"principal\":", &self.principal);
-        writer.optional("\"guarantee_is_limit\":", &self.guarantee_is_limit);
-        writer.close();
-    }
-}
-impl ReadJson for crate::ext::v1::QuotaConfig {
-    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        let mut seen = 0;
-        reader.object(&mut |reader, key| match key {
-            "role" => reader.required(&mut self.role, &mut seen, 1),
-            "guarantees" => reader.list(&mut self.guarantees),
-            "limits" => reader.list(&mut self.limits),
-            "principal" => reader.optional(&mut self.principal),
-            "guarantee_is_limit" => reader.optional(&mut self.guarantee_is_limit),
-            _ => reader.skip(),
-        })?;
-        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("role", "role"), ])) }
-    }
-}
-impl WriteJson for crate::ext::v1::DeactivatedAgent {
-    fn write(&self, writer: &mut Writer) {
-        writer.open();
-        writer.member("\"agent_id\":", &self.agent_id);
-        writer.optional("\"drain_info\":", &self.drain_info);
-        writer.close();
-    }
-}
-impl ReadJson for crate::ext::v1::DeactivatedAgent {
-    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        let mut seen = 0;
-        reader.object(&mut |reader, key| match key {
-            "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
-            "drain_info" => reader.optional(&mut self.drain_info),
-            _ => reader.skip(),
-        })?;
-        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }
-    }
-}
-impl WriteJson for crate::ext::v1::Registry {
-    fn write(&self, writer: &mut Writer) {
-        writer.open();
-        writer.list("\"quota_configs\":", &self.quota_configs);
-        writer.list("\"deactivated_agents\":", &self.deactivated_agents);
-        writer.close();
-    }
-}
-impl ReadJson for crate::ext::v1::Registry {
-    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(&mut |reader, key| match key {
-            "quota_configs" => reader.list(&mut self.quota_configs),
-            "deactivated_agents" => reader.list(&mut self.deactivated_agents),
             _ => reader.skip(),
         })?;
         Ok(())

@@ -6,6 +6,7 @@ pub(crate) mod explanation;
 mod history;
 pub(crate) mod inventory;
 mod offers;
+mod quota_usage;
 pub(crate) mod secrets;
 pub(crate) mod storage;
 mod tasks;

@@ -27,7 +27,13 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     }
     let inferred = gate::ask(&master, MasterProcess::infer_features).await?;
     let renderer = view.identity.renderer.clone();
-    gate::work(&renderer, move || media::respond(content_type, &directory(&view.snapshot, &inferred))).await
+    let principal = request.principal.and_then(|principal| principal.value.clone());
+    let respond = move || {
+        let mut directory = directory(&view.snapshot, &inferred);
+        directory.quota_usage = super::quota_usage::of(&view.snapshot, principal.as_deref());
+        media::respond(content_type, &directory)
+    };
+    gate::work(&renderer, respond).await
 }
 
 fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {

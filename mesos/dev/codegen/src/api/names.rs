@@ -4,11 +4,12 @@ use heck::{ToSnakeCase, ToUpperCamelCase};
 
 /// The messages of `mesos.ext.v1` that can gain fields, with their nested types. The others were released as
 /// exhaustive types.
-pub(crate) const EXTENSIBLE: [&str; 7] = [
+pub(crate) const EXTENSIBLE: [&str; 8] = [
     "AgentAnnouncement",
     "AgentDirectory",
     "Handover",
     "HostnameExemption",
+    "QuotaUsage",
     "RegistrationExtension",
     "RegistryHandover",
     "UnconfirmedDestroys",
