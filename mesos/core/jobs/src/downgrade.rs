@@ -1,19 +1,69 @@
-//! Keeps the log readable for release 0.1.1 while no job uses a key that it lacks.
+//! Keeps the log readable for an earlier release while no job uses a key that it lacks.
 //!
-//! That release fails on any definition with such a key, even in a job's history or in an entry that a later one has
+//! Such a release fails on any definition with such a key, even in a job's history or in an entry that a later one has
 //! replaced. Unused versions with such keys therefore go into a field that it ignores, and a snapshot replaces the
 //! earlier entries.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::header::{Header, Version};
-use crate::spec::{Kind, Network, Promotion, Protocol, Source, Spec, Volume};
+use crate::header::Header;
+use crate::spec::{File, Kind, Network, Promotion, Protocol, Source, Spec, Volume};
 use crate::state::{Entry, Record, State};
 
+/// A release with a job server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Release {
+    /// 0.1.1, which wrote format 1.
+    V0_1_1,
+    /// 0.1.2.
+    V0_1_2,
+    /// This one.
+    V0_1_3,
+}
+
+fn used(keys: impl IntoIterator<Item = (&'static str, bool)>) -> Vec<&'static str> {
+    keys.into_iter().filter(|(_, is_used)| *is_used).map(|(key, _)| key).collect()
+}
+
 impl Spec {
-    /// Returns the keys in this definition that a job server of release 0.1.1 cannot read.
-    pub fn keys_after_format_1(&self) -> Vec<&'static str> {
+    /// Returns the keys in this definition that the job server of a release cannot read.
+    pub fn keys_after(&self, release: Release) -> Vec<&'static str> {
+        match release {
+            Release::V0_1_1 => [self.keys_of_0_1_2(), self.keys_of_0_1_3()].concat(),
+            Release::V0_1_2 => self.keys_of_0_1_3(),
+            Release::V0_1_3 => Vec::new(),
+        }
+    }
+
+    /// Returns the first release that can read it.
+    fn first_release(&self) -> Release {
+        let mut earlier = [Release::V0_1_1, Release::V0_1_2].into_iter();
+        earlier.find(|release| self.keys_after(*release).is_empty()).unwrap_or(Release::V0_1_3)
+    }
+
+    fn keys_of_0_1_3(&self) -> Vec<&'static str> {
+        let of_server = used([
+            ("priority", self.priority != 0),
+            ("update.stop_first", self.update.stop_first),
+            ("a check's args", self.probes().any(|(_, probe)| !probe.args.is_empty())),
+            ("schedule.every", self.schedule.as_ref().is_some_and(|schedule| schedule.every.is_some())),
+        ]);
+        [of_server, self.executor_keys_of_0_1_3()].concat()
+    }
+
+    /// Returns those of them that an earlier executor lacks too.
+    pub(crate) fn executor_keys_of_0_1_3(&self) -> Vec<&'static str> {
+        used([
+            ("a file's mode", self.files.iter().any(|file| file.mode.is_some())),
+            ("a literal file", self.files.iter().any(|file| file.literal)),
+            ("a file's on_edit", self.files.iter().any(File::is_editable)),
+            ("newer template syntax", self.files.iter().any(File::has_newer_syntax)),
+            ("a sidecar's restart_alone", self.sidecars.iter().any(|sidecar| sidecar.restart_alone)),
+        ])
+    }
+
+    fn keys_of_0_1_2(&self) -> Vec<&'static str> {
         let has_id = |volume: &Volume| matches!(volume.source, Source::Local { id: Some(_), .. });
         let is_in_image = |volume: &Volume| volume.is_persistent() && volume.has_absolute_path();
         let keys = [
@@ -38,12 +88,8 @@ impl Spec {
             ("a volume's absolute path", self.volumes.iter().any(is_in_image)),
             ("a temporary volume", self.volumes.iter().any(|volume| volume.source == Source::Temporary)),
         ];
-        keys.into_iter().filter(|(_, is_used)| *is_used).map(|(key, _)| key).collect()
+        used(keys)
     }
-}
-
-fn is_newer(version: &Version) -> bool {
-    !version.spec.keys_after_format_1().is_empty()
 }
 
 impl Header {
@@ -51,16 +97,29 @@ impl Header {
         let mut stored = Box::new(self.clone());
         if stored.is_purged {
             Arc::make_mut(&mut stored.current.spec).volumes.iter_mut().for_each(identify_by_path);
-        } else if !self.versions_in_use().any(is_newer) {
-            stored.newer_history = stored.history.extract_if(.., |version| is_newer(version)).collect();
+            return stored;
+        }
+        let needed = self.versions_in_use().map(|version| version.spec.first_release()).max();
+        for version in std::mem::take(&mut stored.history) {
+            match version.spec.first_release() {
+                release if Some(release) <= needed => stored.history.push(version),
+                Release::V0_1_1 | Release::V0_1_2 => stored.newer_history.push(version),
+                Release::V0_1_3 => stored.history_of_0_1_3.push(version),
+            }
         }
         stored
     }
 
     pub(crate) fn from_stored(mut stored: Self) -> Self {
         stored.history.append(&mut stored.newer_history);
+        stored.history.append(&mut stored.history_of_0_1_3);
         stored.history.sort_by_key(|version| version.number);
         stored
+    }
+
+    /// Returns the first release that can read this stored form.
+    fn first_release(&self) -> Release {
+        self.versions().map(|version| version.spec.first_release()).max().unwrap_or(Release::V0_1_1)
     }
 }
 
@@ -72,26 +131,34 @@ fn identify_by_path(volume: &mut Volume) {
     }
 }
 
-/// The jobs with a record in the log that release 0.1.1 cannot read.
+/// For each job, the first release that can read all its records in the log.
 #[derive(Debug, Default)]
-pub(crate) struct NewerRecords(BTreeSet<String>);
+pub(crate) struct NewerRecords(BTreeMap<String, Release>);
 
 impl NewerRecords {
     pub(crate) fn note(&mut self, name: &str, stored: &Header) {
-        if stored.versions().any(is_newer) {
-            self.0.insert(name.to_owned());
-        }
+        let release = stored.first_release();
+        self.replace(name, self.0.get(name).map_or(release, |earlier| release.max(*earlier)));
     }
 
-    /// Returns whether an entry replaces the last such record of a job.
+    /// Returns whether the job needed a later release before.
+    fn replace(&mut self, name: &str, release: Release) -> bool {
+        let before = match release {
+            Release::V0_1_1 => self.0.remove(name),
+            _ => self.0.insert(name.to_owned(), release),
+        };
+        before > Some(release)
+    }
+
+    /// Returns whether an earlier release could read a job if an entry replaced all others.
     pub(crate) fn are_superseded_by(&mut self, entry: &Entry) -> bool {
         let mut are_superseded = false;
         for record in &entry.0 {
-            match record {
-                Record::Job(name, stored) if stored.versions().any(is_newer) => self.note(name, stored),
-                Record::Job(name, _) | Record::Removed(name) => are_superseded |= self.0.remove(name),
-                Record::Reset | Record::Identity(_) | Record::Instances(..) => {}
-            }
+            are_superseded |= match record {
+                Record::Job(name, stored) => self.replace(name, stored.first_release()),
+                Record::Removed(name) => self.replace(name, Release::V0_1_1),
+                Record::Reset | Record::Identity(_) | Record::Instances(..) => false,
+            };
         }
         are_superseded
     }
@@ -100,11 +167,11 @@ impl NewerRecords {
 impl State {
     /// Returns whether the replayed log has such records that a snapshot would not have.
     pub(crate) fn take_superseded_records(&mut self) -> bool {
-        let names = &mut self.newer_records.0;
-        let count = names.len();
-        names.retain(|name| {
-            self.jobs.get(name).is_some_and(|job| job.header.to_stored().versions().any(is_newer))
-        });
-        names.len() < count
+        let mut are_superseded = false;
+        for name in self.newer_records.0.keys().cloned().collect::<Vec<_>>() {
+            let release = self.jobs.get(&name).map(|job| job.header.to_stored().first_release());
+            are_superseded |= self.newer_records.replace(&name, release.unwrap_or(Release::V0_1_1));
+        }
+        are_superseded
     }
 }

@@ -23,7 +23,7 @@ use crate::fit::Shares;
 use crate::header::Version;
 use crate::run::{Parameters, Run};
 use crate::spec::variables::Origin;
-use crate::spec::{File, Interval, Program, Secret, Spec};
+use crate::spec::{Interval, Program, Secret, Spec};
 use crate::task::Task;
 
 /// The labels by which a server without the log recognizes a task: the [`fingerprint`] of its definition, the time of
@@ -47,7 +47,7 @@ impl Definition {
         Self {
             fingerprint: fingerprint(spec),
             referenced_jobs: spec.referenced_jobs(),
-            files_use_secrets: spec.files.iter().filter_map(File::parsed).any(|it| it.uses_secrets()),
+            files_use_secrets: spec.files_use_secrets(),
             version,
         }
     }

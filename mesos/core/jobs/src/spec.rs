@@ -1,12 +1,14 @@
 //! The job file. The log stores definitions in a form of its own; see `stored`.
 
 mod checks;
+mod depth;
 mod diff;
 mod file;
 mod member;
 mod parse;
 mod port;
 mod schedule;
+mod templates;
 mod units;
 mod validate;
 pub(crate) mod values;
@@ -18,9 +20,10 @@ use std::collections::BTreeMap;
 
 pub(crate) use checks::Probe;
 pub use checks::{Health, Readiness};
+pub use depth::DEPTH_MAX;
 pub use diff::Difference;
 pub(crate) use file::Reference;
-pub use file::{File, OnChange, Signal};
+pub use file::{File, Mode, OnChange, Signal};
 pub use member::Member;
 pub(crate) use member::Program;
 pub use parse::{FileError, document, line_of};
@@ -81,6 +84,9 @@ pub struct Spec {
     pub user: Option<String>,
     /// The role whose resources the job uses.
     pub role: String,
+    /// Waiting instances with a higher number are placed first. No task is preempted.
+    #[serde(skip_serializing_if = "is_default")]
+    pub priority: i32,
     /// Files to fetch into the sandbox.
     pub uris: Vec<String>,
     /// The maximum run time of a task that is not a service.
@@ -145,6 +151,7 @@ impl Default for Spec {
             image: None,
             user: None,
             role: "*".to_owned(),
+            priority: 0,
             uris: Vec::new(),
             timeout: None,
             kill_grace_period: Interval::seconds(10),
@@ -175,6 +182,7 @@ impl Spec {
         Self {
             count: 1,
             manual: false,
+            priority: 0,
             restart: Restart::default(),
             update: Update::default(),
             schedule: None,
@@ -249,9 +257,19 @@ impl Spec {
         self.update.parallel.unwrap_or(count.div_ceil(4))
     }
 
+    /// Returns whether each instance of a service can run on only one agent.
+    pub(crate) fn is_bound_to_agents(&self) -> bool {
+        self.kind == Kind::System || self.kind == Kind::Service && self.is_stateful()
+    }
+
+    /// Returns whether an old task always ends before its successor starts.
+    pub(crate) fn stops_first(&self) -> bool {
+        self.is_stateful() || self.kind == Kind::System || self.update.stop_first
+    }
+
     /// Returns how many of `count` instances an update keeps healthy.
     pub fn min_healthy(&self, count: u32) -> u32 {
-        let stops_first = self.is_stateful() || self.kind == Kind::System;
+        let stops_first = self.stops_first();
         let has_fixed_port = self.ports.values().any(|port| port.host != 0);
         let may_need_old_place = stops_first || has_fixed_port || self.placement.max_per_agent.is_some();
         let least = if may_need_old_place { 0 } else { 1 };
@@ -427,6 +445,9 @@ pub struct Update {
     /// How the canaries are promoted.
     #[serde(deserialize_with = "any_case", skip_serializing_if = "is_default")]
     pub promote: Promotion,
+    /// Whether an instance's old task always ends before its new one starts.
+    #[serde(skip_serializing_if = "is_default")]
+    pub stop_first: bool,
 }
 
 impl Default for Update {
@@ -441,6 +462,7 @@ impl Default for Update {
             auto_rollback: true,
             canaries: 0,
             promote: Promotion::Manual,
+            stop_first: false,
         }
     }
 }

@@ -14,8 +14,8 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::spec::{
-    self, Interval, Kind, Missed, Network, OnChange, Overlap, Parameter, Port, Promotion, Protocol, Size,
-    Source, Spec, is_default,
+    self, Interval, Kind, Missed, Mode, Network, OnChange, Overlap, Parameter, Port, Promotion, Protocol,
+    Size, Source, Spec, is_default,
 };
 
 pub(crate) fn serialize<S: Serializer>(spec: &Arc<Spec>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -60,7 +60,14 @@ macro_rules! table {
 table!(Requests { cpus: f64, mem: Size, disk: Size, gpus: u16 });
 table!(Limits { cpus: Option<f64>, mem: Option<Size> });
 table!(Secret { value: Option<String>, reference: Option<String>, key: Option<String> });
-table!(Schedule { cron: String, time_zone: Option<String>, overlap: Overlap, missed: Missed });
+table!(Schedule {
+    cron: String,
+    time_zone: Option<String>,
+    overlap: Overlap,
+    missed: Missed,
+    #[serde(default, skip_serializing_if = "is_default")]
+    every: Option<Interval>,
+});
 table!(Placement { attributes: BTreeMap<String, String>, spread: Option<String>, max_per_agent: Option<u32> });
 table!(Health {
     port: Option<String>,
@@ -74,6 +81,8 @@ table!(Health {
     https: bool,
     #[serde(default, skip_serializing_if = "is_default")]
     headers: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    args: Vec<String>,
 });
 table!(Readiness {
     port: Option<String>,
@@ -83,6 +92,8 @@ table!(Readiness {
     command: Option<String>,
     interval: Interval,
     timeout: Interval,
+    #[serde(default, skip_serializing_if = "is_default")]
+    args: Vec<String>,
 });
 table!(Restart {
     retries: Option<u32>,
@@ -103,6 +114,8 @@ table!(Update {
     canaries: u32,
     #[serde(default, skip_serializing_if = "is_default")]
     promote: Promotion,
+    #[serde(default, skip_serializing_if = "is_default")]
+    stop_first: bool,
 });
 
 #[derive(Serialize, Deserialize)]
@@ -151,6 +164,8 @@ struct Definition {
     sidecars: Vec<Member>,
     #[serde(default, skip_serializing_if = "is_default")]
     readiness: Option<Readiness>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    priority: i32,
 }
 
 /// What a port has besides its number on the agent.
@@ -167,6 +182,15 @@ struct File {
     path: String,
     template: Option<String>,
     on_change: OnChange,
+    #[serde(default, skip_serializing_if = "is_default")]
+    on_edit: OnChange,
+    #[serde(default, skip_serializing_if = "is_default")]
+    literal: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    mode: Option<Mode>,
+    /// Makes release 0.1.2 refuse a template that it cannot parse.
+    #[serde(default, skip_serializing_if = "is_default")]
+    has_newer_syntax: bool,
 }
 
 #[derive(PartialEq, Serialize, Deserialize)]
@@ -179,6 +203,8 @@ struct Member {
     entrypoint_args: Vec<String>,
     env: BTreeMap<String, String>,
     resources: Requests,
+    #[serde(default, skip_serializing_if = "is_default")]
+    restart_alone: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -202,7 +228,6 @@ impl From<Spec> for Definition {
     fn from(spec: Spec) -> Self {
         let mapping = |port: &Port| PortMapping { container: port.container, protocol: port.protocol };
         let mappings = spec.ports.iter().map(|(name, port)| (name.clone(), mapping(port)));
-        let file = |spec::File { path, template, on_change, source: _ }| File { path, template, on_change };
         Self {
             name: spec.name,
             kind: spec.kind,
@@ -236,10 +261,11 @@ impl From<Spec> for Definition {
                 .collect(),
             network: spec.network,
             port_mappings: mappings.filter(|(_, mapping)| !is_default(mapping)).collect(),
-            files: spec.files.into_iter().map(file).collect(),
+            files: spec.files.into_iter().map(Into::into).collect(),
             init: spec.init.into_iter().map(Into::into).collect(),
             sidecars: spec.sidecars.into_iter().map(Into::into).collect(),
             readiness: spec.readiness.map(Into::into),
+            priority: spec.priority,
         }
     }
 }
@@ -253,8 +279,6 @@ impl TryFrom<Definition> for Spec {
                 stored.port_mappings.get(&name).copied().unwrap_or_default();
             (name, Port { host, container, protocol })
         };
-        let file =
-            |File { path, template, on_change }| spec::File { path, template, on_change, source: None };
         Ok(Self {
             name: stored.name,
             kind: stored.kind,
@@ -289,25 +313,42 @@ impl TryFrom<Definition> for Spec {
                 .map(|(name, default)| (name, Parameter { default }))
                 .collect(),
             network: stored.network,
-            files: stored.files.into_iter().map(file).collect(),
+            files: stored.files.into_iter().map(Into::into).collect(),
             init: stored.init.into_iter().map(Into::into).collect(),
             sidecars: stored.sidecars.into_iter().map(Into::into).collect(),
             readiness: stored.readiness.map(Into::into),
+            priority: stored.priority,
         })
     }
 }
 
+impl From<spec::File> for File {
+    fn from(file: spec::File) -> Self {
+        let has_newer_syntax = file.has_newer_syntax();
+        let spec::File { path, template, on_change, on_edit, literal, mode, source: _ } = file;
+        Self { path, template, on_change, on_edit, literal, mode, has_newer_syntax }
+    }
+}
+
+impl From<File> for spec::File {
+    fn from(stored: File) -> Self {
+        let File { path, template, on_change, on_edit, literal, mode, has_newer_syntax: _ } = stored;
+        Self { path, template, on_change, on_edit, literal, mode, source: None }
+    }
+}
+
 impl From<spec::Member> for Member {
-    fn from(
-        spec::Member { name, image, command, args, entrypoint_args, env, resources }: spec::Member,
-    ) -> Self {
-        Self { name, image, command, args, entrypoint_args, env, resources: resources.into() }
+    fn from(member: spec::Member) -> Self {
+        let spec::Member { name, image, command, args, entrypoint_args, env, resources, restart_alone } =
+            member;
+        Self { name, image, command, args, entrypoint_args, env, resources: resources.into(), restart_alone }
     }
 }
 
 impl From<Member> for spec::Member {
-    fn from(Member { name, image, command, args, entrypoint_args, env, resources }: Member) -> Self {
-        Self { name, image, command, args, entrypoint_args, env, resources: resources.into() }
+    fn from(stored: Member) -> Self {
+        let Member { name, image, command, args, entrypoint_args, env, resources, restart_alone } = stored;
+        Self { name, image, command, args, entrypoint_args, env, resources: resources.into(), restart_alone }
     }
 }
 

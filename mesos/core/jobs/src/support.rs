@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use mesos_task_options::features::Feature;
 
-use crate::error::Error;
+use crate::error::{Error, require};
 use crate::scheduler::Scheduler;
 use crate::shortage::{Misfit, Shortage};
-use crate::spec::{Network, Source, Spec, Volume};
+use crate::spec::{Kind, Network, Source, Spec, Volume};
 
 impl Spec {
     /// Returns the features that an agent needs to run this definition as it is written.
@@ -16,6 +16,7 @@ impl Spec {
             |volume: &Volume| volume.read_only || matches!(volume.source, Source::HostPath { .. });
         let is_required = |feature: &Feature| match feature {
             Feature::TaskOptions => self.needs_task_options(),
+            Feature::TaskOptions2 => !self.executor_keys_of_0_1_3().is_empty(),
             Feature::Images => self.images().next().is_some(),
             // Image support includes them.
             Feature::Mounts => self.images().next().is_none() && self.volumes.iter().any(is_mounted),
@@ -25,9 +26,7 @@ impl Spec {
     }
 
     pub(crate) fn needs_task_options(&self) -> bool {
-        let health = self.health.iter().map(|health| health.probe());
-        let mut probes = health.chain(self.readiness.iter().map(|readiness| readiness.probe()));
-        self.is_group() || probes.any(|probe| *probe.https || !probe.headers.is_empty())
+        self.is_group() || self.probes().any(|(_, probe)| *probe.https || !probe.headers.is_empty())
     }
 }
 
@@ -35,6 +34,11 @@ impl Scheduler {
     /// Rejects a new version of a running service if every matching agent is known to lack one of its features. Any
     /// other job waits for a suitable agent.
     pub(crate) fn check_support(&self, spec: &Spec) -> Result<(), Error> {
+        let can_list_agents = spec.kind != Kind::System || !self.inventory.is_unsupported();
+        require(
+            can_list_agents,
+            "kind: a system job needs a master that lists its agents to the job server",
+        )?;
         let is_running = self.state.job(&spec.name).is_some_and(|job| job.is_service() && job.healthy() > 0);
         if !is_running {
             return Ok(());

@@ -56,7 +56,10 @@ impl Ports {
         let entries = if current.is_present() { &current } else { &older };
         for (index, entry) in entries.items()?.iter().enumerate() {
             match network {
-                _ if index >= PORTS_MAX => entry.report("a job has at most 63 ports"),
+                _ if index == PORTS_MAX => {
+                    entry.report("a job has at most 63 ports, so this and all later ones are omitted")
+                }
+                _ if index > PORTS_MAX => entry.consume(),
                 Network::Host => ports.add_definition(entry, &app.get("requirePorts")?)?,
                 _ => ports.add_mapping(entry)?,
             }

@@ -20,6 +20,11 @@ impl Launch<'_> {
         match probe.port.as_ref().and_then(own_port).map(u32::from) {
             Some(port) if probe.path.is_some() => Method::Http { port, path: probe.path.clone() },
             Some(port) => Method::Tcp { port },
+            None if !probe.args.is_empty() => {
+                let program = self.command(self.spec().program_of_probe(probe)).unwrap_or_default();
+                let CommandInfo { shell, value, arguments, .. } = program;
+                Method::Command(CommandInfo { shell, value, arguments, ..CommandInfo::default() })
+            }
             None => Method::Command(CommandInfo { value: probe.command.clone(), ..CommandInfo::default() }),
         }
     }

@@ -39,7 +39,11 @@ impl Launch<'_> {
 
     fn order(&self) -> options::Group {
         let spec = self.spec();
-        let member = |it: &Member| options::Member { name: it.name.clone(), task_id: self.member_id(it) };
+        let member = |it: &Member| options::Member {
+            name: it.name.clone(),
+            task_id: self.member_id(it),
+            restarts_alone: it.restart_alone,
+        };
         options::Group {
             init: spec.init.iter().map(member).collect(),
             sidecars: spec.sidecars.iter().map(member).collect(),
@@ -78,10 +82,17 @@ fn file(file: &File) -> options::File {
     options::File {
         name: file.path.clone(),
         template: file.template.clone().unwrap_or_default(),
-        on_change: match file.on_change {
-            OnChange::Restart => options::OnChange::Restart,
-            OnChange::Nothing => options::OnChange::Nothing,
-            OnChange::Signal(signal) => options::OnChange::Signal(signal as i32),
-        },
+        on_change: reaction(file.on_change),
+        is_literal: file.literal,
+        mode: file.mode.map(|mode| mode.0),
+        on_edit: file.is_editable().then(|| reaction(file.on_edit)),
+    }
+}
+
+fn reaction(written: OnChange) -> options::OnChange {
+    match written {
+        OnChange::Restart => options::OnChange::Restart,
+        OnChange::Nothing => options::OnChange::Nothing,
+        OnChange::Signal(signal) => options::OnChange::Signal(signal as i32),
     }
 }

@@ -1,10 +1,11 @@
 //! The `health` and `readiness` tables.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Interval, is_default, values};
+use super::{Interval, Program, Spec, is_default, values};
 
 /// The `health` table.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -23,6 +24,9 @@ pub struct Health {
     pub headers: BTreeMap<String, String>,
     /// A shell command, as an alternative to `port`.
     pub command: Option<String>,
+    /// A program and its arguments, as another alternative.
+    #[serde(skip_serializing_if = "is_default")]
+    pub args: Vec<String>,
     /// The time between checks.
     pub interval: Interval,
     /// The timeout of a check.
@@ -35,9 +39,9 @@ pub struct Health {
 
 impl Default for Health {
     fn default() -> Self {
-        let Readiness { port, path, https, headers, command, interval, timeout } = Readiness::default();
+        let Readiness { port, path, https, headers, command, args, interval, timeout } = Readiness::default();
         let grace_period = Interval::seconds(30);
-        Self { port, path, https, headers, command, interval, timeout, grace_period, failures: 3 }
+        Self { port, path, https, headers, command, args, interval, timeout, grace_period, failures: 3 }
     }
 }
 
@@ -57,6 +61,9 @@ pub struct Readiness {
     pub headers: BTreeMap<String, String>,
     /// A shell command, as an alternative to `port`.
     pub command: Option<String>,
+    /// A program and its arguments, as another alternative.
+    #[serde(skip_serializing_if = "is_default")]
+    pub args: Vec<String>,
     /// The time between checks.
     pub interval: Interval,
     /// The timeout of a check.
@@ -71,6 +78,7 @@ impl Default for Readiness {
             https: false,
             headers: BTreeMap::new(),
             command: None,
+            args: Vec::new(),
             interval: Interval::seconds(2),
             timeout: Interval::seconds(5),
         }
@@ -85,20 +93,39 @@ pub(crate) struct Probe<'a> {
     pub(crate) https: &'a bool,
     pub(crate) headers: &'a BTreeMap<String, String>,
     pub(crate) command: &'a Option<String>,
+    pub(crate) args: &'a [String],
     pub(crate) interval: &'a Interval,
     pub(crate) timeout: &'a Interval,
 }
 
 impl Health {
     pub(crate) fn probe(&self) -> Probe<'_> {
-        let Self { port, path, https, headers, command, interval, timeout, .. } = self;
-        Probe { port, path, https, headers, command, interval, timeout }
+        let Self { port, path, https, headers, command, args, interval, timeout, .. } = self;
+        Probe { port, path, https, headers, command, args, interval, timeout }
     }
 }
 
 impl Readiness {
     pub(crate) fn probe(&self) -> Probe<'_> {
-        let Self { port, path, https, headers, command, interval, timeout } = self;
-        Probe { port, path, https, headers, command, interval, timeout }
+        let Self { port, path, https, headers, command, args, interval, timeout } = self;
+        Probe { port, path, https, headers, command, args, interval, timeout }
+    }
+}
+
+impl Spec {
+    /// Returns each check with the name of its table.
+    pub(crate) fn probes(&self) -> impl Iterator<Item = (&'static str, Probe<'_>)> {
+        let health = self.health.iter().map(|check| ("health", check.probe()));
+        health.chain(self.readiness.iter().map(|check| ("readiness", check.probe())))
+    }
+
+    /// Returns the time within which each check begins and ends once.
+    pub(crate) fn check_time(&self) -> Duration {
+        self.probes().map(|(_, probe)| probe.interval.0 + probe.timeout.0).max().unwrap_or_default()
+    }
+
+    /// Returns what a check with `args` runs.
+    pub(crate) fn program_of_probe<'a>(&'a self, probe: Probe<'a>) -> Program<'a> {
+        Program { command: None, args: probe.args, entrypoint_args: &[], ..self.program() }
     }
 }

@@ -1,7 +1,10 @@
 //! The entries of `files`.
 
+use mesos_task_options::messages::{EDITED_FILES, OWN_INSTANCES};
 use mesos_task_options::template::{Dependency, Template};
-use serde::{Deserialize, Serialize};
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
 
 use super::{Spec, is_default};
 
@@ -21,6 +24,40 @@ pub struct File {
     #[serde(default)]
     #[cfg_attr(test, schemars(with = "String"))]
     pub on_change: OnChange,
+    /// What follows when a new version of the job changes the template.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[cfg_attr(test, schemars(with = "String"))]
+    pub on_edit: OnChange,
+    /// Whether the text is the content itself, and no template.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub literal: bool,
+    /// Its permissions. Defaults to 0644.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub mode: Option<Mode>,
+}
+
+/// The permissions of a file, which are written as octal digits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(with = "String"))]
+pub struct Mode(pub u32);
+
+impl Serialize for Mode {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&format_args!("{:04o}", self.0))
+    }
+}
+
+impl<'de> Deserialize<'de> for Mode {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let digits = match Value::deserialize(deserializer)? {
+            Value::String(text) => text,
+            other => other.to_string(),
+        };
+        match u32::from_str_radix(digits.trim().trim_start_matches("0o"), 8) {
+            Ok(bits @ 0..=0o777) => Ok(Self(bits)),
+            _ => Err(Error::custom(r#"expected octal permissions up to "0777", such as "0600""#)),
+        }
+    }
 }
 
 /// The reaction to a rewritten file. Its text is part of the stored format.
@@ -82,10 +119,33 @@ pub(crate) struct Reference {
     pub(crate) restarts: bool,
 }
 
+impl Reference {
+    pub(crate) fn is_to_own_instances(&self) -> bool {
+        self.dependency.job == OWN_INSTANCES
+    }
+
+    /// Returns the name of the job to which a file of `owner` refers.
+    pub(crate) fn job<'a>(&'a self, owner: &'a Spec) -> &'a str {
+        if self.is_to_own_instances() { &owner.name } else { &self.dependency.job }
+    }
+}
+
 impl File {
-    /// Returns `None` only for a file that has not been validated.
+    /// Returns `None` for a literal file, and for one that has not been validated.
     pub(crate) fn parsed(&self) -> Option<Template> {
+        if self.literal {
+            return None;
+        }
         Template::parse(self.template.as_ref()?).ok()
+    }
+
+    /// Returns whether a running task can get another template.
+    pub(crate) fn is_editable(&self) -> bool {
+        self.on_edit != OnChange::Restart
+    }
+
+    pub(crate) fn has_newer_syntax(&self) -> bool {
+        !self.literal && self.template.as_deref().is_some_and(Template::has_newer_syntax)
     }
 }
 
@@ -101,12 +161,38 @@ impl Spec {
         references
     }
 
-    /// Returns the names of the jobs whose endpoints the files use.
+    /// Returns the names of the jobs whose endpoints the files use. [`OWN_INSTANCES`] and [`EDITED_FILES`] count as jobs.
     pub(crate) fn referenced_jobs(&self) -> Vec<String> {
         let mut jobs: Vec<_> =
             self.references().into_iter().map(|reference| reference.dependency.job).collect();
+        if self.files.iter().any(File::is_editable) {
+            jobs.push(EDITED_FILES.to_owned());
+        }
         jobs.sort_unstable();
         jobs.dedup();
         jobs
+    }
+
+    pub(crate) fn lists_own_instances(&self) -> bool {
+        self.references().iter().any(Reference::is_to_own_instances)
+    }
+
+    pub(crate) fn files_use_secrets(&self) -> bool {
+        self.files.iter().filter_map(File::parsed).any(|template| template.uses_secrets())
+    }
+
+    /// Returns whether a task of this definition becomes one of the other when its files are edited.
+    pub(crate) fn can_be_edited_into(&self, other: &Self) -> bool {
+        let without_templates = |spec: &Self| {
+            let mut settings = spec.task_settings();
+            for file in settings.files.iter_mut().filter(|file| file.is_editable()) {
+                file.template = None;
+            }
+            settings
+        };
+        // An executor has the secrets only if its first templates use them.
+        self.files.iter().any(File::is_editable)
+            && without_templates(self) == without_templates(other)
+            && self.files_use_secrets() == other.files_use_secrets()
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Requests, Spec, values};
+use super::{Requests, Spec, is_default, values};
 
 /// An init step or a sidecar. It has the job's user, network, volumes, files and variables.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -26,6 +26,9 @@ pub struct Member {
     pub env: BTreeMap<String, String>,
     /// Its resources, in addition to the job's.
     pub resources: Requests,
+    /// Whether a sidecar that exits starts again by itself, instead of failing the task.
+    #[serde(skip_serializing_if = "is_default")]
+    pub restart_alone: bool,
 }
 
 /// What the task or one other member of an instance runs.

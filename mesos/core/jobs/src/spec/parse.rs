@@ -7,9 +7,14 @@ use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 use toml::de::{DeTable, DeValue};
 
-use super::diff::leaves;
-use super::validate::{Problem, require};
+use super::depth::{DEPTH_MAX, depth_of, excess_in_toml};
+use super::validate::Problem;
 use super::{FILE_BYTES_MAX, Spec};
+
+/// The number of parts of a field's path that are looked up. Each costs a pass over the file.
+const PATH_PARTS_MAX: usize = 8;
+/// The length of the longest message for which a similar name is suggested.
+const SUGGESTION_BYTES_MAX: usize = 2000;
 
 /// An invalid job file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -34,7 +39,7 @@ impl Spec {
     pub fn parse(text: &str) -> Result<Self, FileError> {
         let document = document(text)?;
         let text = text.trim_start_matches('\u{feff}');
-        let spec = if is_json(text) { from_json(text) } else { from_toml(&document) };
+        let spec = if is_json(text) { from_json(text) } else { from_toml(&document, text.contains("\r\n")) };
         spec.map_err(|Problem { field, template_line, text: problem }| {
             let problem = match problem.rsplit_once(", expected ") {
                 // serde quotes a value of the wrong type, which may be the secret.
@@ -50,20 +55,29 @@ impl Spec {
 ///
 /// # Errors
 ///
-/// Fails if it is too large, or has a syntax error.
+/// Fails if it is too large or too deeply nested, or has a syntax error.
 pub fn document(text: &str) -> Result<Value, FileError> {
     let syntax = |line, problem| FileError { line, field: String::new(), template_line: None, problem };
     if text.len() > FILE_BYTES_MAX {
         return Err(syntax(1, format!("a job file has at most {FILE_BYTES_MAX} bytes")));
     }
     let text = text.trim_start_matches('\u{feff}');
-    if is_json(text) {
-        return serde_json::from_str(text).map_err(|error| syntax(error.line(), message(&error)));
+    let too_deep =
+        |line| syntax(line, format!("tables and lists are nested at most {DEPTH_MAX} levels deep"));
+    let document = if is_json(text) {
+        serde_json::from_str(text).map_err(|error| syntax(error.line(), message(&error)))?
+    } else if let Some(offset) = excess_in_toml(text) {
+        return Err(too_deep(line_at(text, offset)));
+    } else {
+        let invalid = |error: toml::de::Error| syntax(toml_line(text, &error), error.message().to_owned());
+        let mut table = DeTable::parse(text).map_err(invalid)?;
+        keep_written_numbers(text, table.get_mut(), "");
+        Value::deserialize(toml::Deserializer::from(table)).map_err(invalid)?
+    };
+    if depth_of(&document) > DEPTH_MAX {
+        return Err(too_deep(1));
     }
-    let invalid = |error: toml::de::Error| syntax(toml_line(text, &error), error.message().to_owned());
-    let mut table = DeTable::parse(text).map_err(invalid)?;
-    keep_written_numbers(text, table.get_mut(), "");
-    Value::deserialize(toml::Deserializer::from(table)).map_err(invalid)
+    Ok(document)
 }
 
 /// Turns the numbers in the tables of texts into their digits, so that a version such as 3.10 keeps its zero.
@@ -73,7 +87,9 @@ fn keep_written_numbers<'a>(text: &'a str, table: &mut DeTable<'a>, parent: &str
         let name: &str = key.get_ref();
         let written = text.get(value.span()).unwrap_or_default();
         match value.get_mut() {
-            number @ (DeValue::Float(_) | DeValue::Integer(_)) if has_texts => {
+            number @ (DeValue::Float(_) | DeValue::Integer(_))
+                if has_texts || (parent, name) == ("files", "mode") =>
+            {
                 *number = DeValue::String(written.replace('_', "").into());
             }
             // A port can have any name.
@@ -94,12 +110,30 @@ fn is_json(text: &str) -> bool {
     text.trim_start().starts_with(['{', '/'])
 }
 
-fn from_toml(document: &Value) -> Result<Spec, Problem> {
+fn from_toml(document: &Value, has_crlf: bool) -> Result<Spec, Problem> {
     // `inf` and `nan` have become null, which would mean that the field is not set.
-    for (field, value) in leaves(document) {
-        require(!value.is_null(), &field, "expected a finite number")?;
+    if let Some(path) = path_of_null(document) {
+        return Err(Problem::new(path.trim_start_matches('.'), "expected a finite number"));
+    }
+    let mut document = document.clone();
+    if has_crlf {
+        normalize_arguments(&mut document);
     }
     from_json(&document.to_string())
+}
+
+fn path_of_null(value: &Value) -> Option<String> {
+    match value {
+        Value::Null => Some(String::new()),
+        Value::Object(fields) => {
+            fields.iter().find_map(|(key, it)| path_of_null(it).map(|rest| format!(".{key}{rest}")))
+        }
+        Value::Array(items) => items
+            .iter()
+            .enumerate()
+            .find_map(|(index, it)| path_of_null(it).map(|rest| format!("[{index}]{rest}"))),
+        _ => None,
+    }
 }
 
 fn from_json(text: &str) -> Result<Spec, Problem> {
@@ -109,6 +143,28 @@ fn from_json(text: &str) -> Result<Spec, Problem> {
     normalize_line_endings(&mut spec);
     spec.validate()?;
     Ok(spec)
+}
+
+/// A script in an argument has the line endings of its file. In any other file, a carriage return is intended.
+fn normalize_arguments(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            for (key, value) in fields {
+                match value {
+                    Value::Array(items) if key.ends_with("args") => items.iter_mut().for_each(replace_crlf),
+                    _ => normalize_arguments(value),
+                }
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(normalize_arguments),
+        _ => {}
+    }
+}
+
+fn replace_crlf(value: &mut Value) {
+    if let Value::String(text) = value {
+        *text = text.replace("\r\n", "\n");
+    }
 }
 
 /// Shells and most configuration formats do not accept the line endings of a file that was saved on Windows.
@@ -128,7 +184,7 @@ fn message(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let text = text.rsplit_once(" at line ").map_or(&*text, |(start, _)| start);
     let mut names = text.split('`').skip(1).step_by(2);
-    let unknown = names.next().filter(|_| text.starts_with("unknown "));
+    let unknown = names.next().filter(|_| text.starts_with("unknown ") && text.len() <= SUGGESTION_BYTES_MAX);
     if let Some(nearest) = unknown.and_then(|name| {
         stout::flags::nearest(&name.to_lowercase(), names.clone())
             .or_else(|| names.find(|it| name.starts_with(it)))
@@ -141,6 +197,7 @@ fn message(error: &serde_json::Error) -> String {
         ("unknown field", "unknown key"),
         ("unknown variant", "unknown value"),
         ("expected u32", "expected a whole number that is not negative"),
+        ("expected i32", "expected a whole number"),
         ("expected u16", "expected a number from 0 to 65535"),
         ("expected f64", "expected a number"),
         ("expected a map", "expected a table"),
@@ -150,12 +207,19 @@ fn message(error: &serde_json::Error) -> String {
 }
 
 fn toml_line(text: &str, error: &toml::de::Error) -> usize {
-    text.bytes().take(error.span().map_or(0, |span| span.start)).filter(|byte| *byte == b'\n').count() + 1
+    line_at(text, error.span().map_or(0, |span| span.start))
+}
+
+fn line_at(text: &str, offset: usize) -> usize {
+    text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1
 }
 
 /// Returns the line of a field in a job file, or of a line of the template in that field.
 pub fn line_of(text: &str, field: &str, template_line: Option<usize>) -> usize {
     let text = text.trim_start_matches('\u{feff}');
+    if !is_json(text) && excess_in_toml(text).is_some() {
+        return 1;
+    }
     let first = line_of_field(text, field);
     let start = text.lines().nth(first.saturating_sub(1)).unwrap_or_default().trim_end();
     let quotes = ["'''", "\"\"\""];
@@ -173,7 +237,8 @@ pub fn line_of(text: &str, field: &str, template_line: Option<usize>) -> usize {
 
 /// Returns the line of a field, or of its closest ancestor in the file.
 fn line_of_field(text: &str, field: &str) -> usize {
-    let path: Vec<_> = field.split(['.', '[', ']']).filter(|part| !part.is_empty()).collect();
+    let path: Vec<_> =
+        field.split(['.', '[', ']']).filter(|part| !part.is_empty()).take(PATH_PARTS_MAX).collect();
     let find = |length| {
         let probe = Probe(&path[..length]);
         if is_json(text) {

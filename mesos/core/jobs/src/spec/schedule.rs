@@ -1,4 +1,4 @@
-//! Cron schedules. Times are seconds since the epoch.
+//! Cron schedules and fixed intervals. Times are seconds since the epoch.
 
 use croner::Cron;
 use croner::errors::CronError;
@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use serde::{Deserialize, Serialize};
 
-use super::any_case;
+use super::{Interval, any_case, is_default};
 
 /// The `schedule` table.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -15,7 +15,11 @@ use super::any_case;
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct Schedule {
     /// A cron expression, optionally with a first field for seconds.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub cron: String,
+    /// A fixed interval, as an alternative to `cron`. The times are its multiples since the epoch.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub every: Option<Interval>,
     /// An IANA time zone. Defaults to UTC.
     pub time_zone: Option<String>,
     /// What happens if the previous run is still active.
@@ -79,8 +83,15 @@ impl Schedule {
         Some(Timestamp::from_second(time).ok()?.to_zoned_datetime(zone))
     }
 
+    fn interval_seconds(&self) -> Option<i64> {
+        i64::try_from(self.every?.0.as_secs()).ok()
+    }
+
     /// Returns the first occurrence after `time`.
     pub fn next(&self, time: i64) -> Option<i64> {
+        if let Some(seconds) = self.interval_seconds() {
+            return self.previous(time)?.checked_add(seconds);
+        }
         let found = self.pattern().ok()?.find_next_occurrence(&self.zoned(time)?, false).ok()?;
         Some(found.timestamp().as_second())
     }
@@ -92,6 +103,9 @@ impl Schedule {
 
     /// Returns the last occurrence up to `time`.
     pub(crate) fn previous(&self, time: i64) -> Option<i64> {
+        if let Some(seconds) = self.interval_seconds() {
+            return time.checked_sub(time.checked_rem_euclid(seconds)?);
+        }
         let found = self.pattern().ok()?.find_previous_occurrence(&self.zoned(time)?, true).ok()?;
         Some(found.timestamp().as_second())
     }

@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::json;
 
 use super::diff::leaves;
-use super::variables::{host_port_variable, port_variable};
+use super::variables::{VALUE_BYTES_MAX, host_port_variable, port_variable};
 use super::{
-    INSTANCES_MAX, Kind, Network, Probe, Program, Promotion, Protocol, Requests, Schedule, Source, Spec,
-    Update, Volume,
+    INSTANCES_MAX, Interval, Kind, Network, Probe, Program, Promotion, Protocol, Requests, Schedule, Source,
+    Spec, Update, Volume,
 };
 
 /// The maximum length of a name, and the maximum number of ports or volumes.
@@ -91,10 +91,20 @@ fn validate_requests(resources: &Requests, prefix: &str) -> Result<(), Problem> 
 fn may_be_empty(field: &str) -> bool {
     let is_member = field.starts_with("init[") || field.starts_with("sidecars[");
     let own = field.split_once('.').filter(|_| is_member).map_or(field, |(_, own)| own);
-    let prefixes =
-        ["env.", "args", "entrypoint_args", "parameters.", "health.headers.", "readiness.headers."];
+    let prefixes = [
+        "env.",
+        "args",
+        "entrypoint_args",
+        "parameters.",
+        "health.headers.",
+        "readiness.headers.",
+        "health.args",
+        "readiness.args",
+    ];
     let is_template = field.starts_with("files[") && field.ends_with(".template");
-    is_template || own != "args[0]" && prefixes.iter().any(|prefix| own.starts_with(prefix))
+    is_template
+        || !["args[0]", "health.args[0]", "readiness.args[0]"].contains(&own)
+            && prefixes.iter().any(|prefix| own.starts_with(prefix))
 }
 
 impl Spec {
@@ -133,7 +143,24 @@ impl Spec {
         self.validate_update()?;
         self.validate_members()?;
         self.validate_expansion(None)?;
-        self.validate_files()
+        self.validate_files()?;
+        self.try_templates()?;
+        self.validate_what_fails_each_launch()
+    }
+
+    /// These rules come last, so that a stored job that breaks one of them is still checked against the others.
+    fn validate_what_fails_each_launch(&self) -> Result<(), Problem> {
+        for (prefix, program) in self.programs() {
+            let has_blank = program.image.is_some_and(|image| image.contains(char::is_whitespace));
+            require(!has_blank, &format!("{prefix}image"), "must not contain blanks")?;
+            for (name, value) in program.own_env.unwrap_or(&self.env) {
+                if name.len() + value.len() + "=\0".len() > VALUE_BYTES_MAX {
+                    let text = format!("a variable has at most {VALUE_BYTES_MAX} bytes; use 'files'");
+                    return Err(Problem::new(format!("{prefix}env.{name}"), text));
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Checks that the variables of all programs can be expanded, with these parameters of a run.
@@ -141,7 +168,8 @@ impl Spec {
         &self,
         parameters: Option<&BTreeMap<String, String>>,
     ) -> Result<(), Problem> {
-        for (prefix, program) in self.programs() {
+        let checks = self.probes().map(|(table, probe)| (format!("{table}."), self.program_of_probe(probe)));
+        for (prefix, program) in self.programs().chain(checks) {
             if let Err((field, error)) = self.expand_sample(program, parameters) {
                 return Err(Problem::new(prefix + &field, error.to_string()));
             }
@@ -267,9 +295,11 @@ impl Spec {
     }
 
     fn validate_probe(&self, probe: Probe<'_>, table: &str) -> Result<(), Problem> {
-        let Probe { port, path, https, headers, command, interval, timeout } = probe;
+        let Probe { port, path, https, headers, command, args, interval, timeout } = probe;
         let check = |holds, key: &str, problem| require(holds, &format!("{table}{key}"), problem);
-        check(port.is_some() != command.is_some(), "", "requires either 'port' or 'command'")?;
+        let methods =
+            [port.is_some(), command.is_some(), !args.is_empty()].into_iter().filter(|is_set| *is_set);
+        check(methods.count() == 1, "", "requires either 'port' or 'command' or 'args'")?;
         if let Some(name) = port {
             let protocol = self.ports.get(name).map(|port| port.protocol);
             check(protocol.is_some(), ".port", "must be a name in 'ports'")?;
@@ -360,11 +390,26 @@ impl Spec {
             minimum < self.count || !self.is_stateful(),
             "update.min_healthy",
             "must be less than count for a job with volumes",
+        )?;
+        require(
+            minimum < self.count || !update.stop_first,
+            "update.min_healthy",
+            "must be less than count with stop_first",
         )
     }
 }
 
 fn validate_schedule(schedule: &Schedule) -> Result<(), Problem> {
+    require(
+        schedule.cron.is_empty() == schedule.every.is_some(),
+        "schedule",
+        "requires either 'cron' or 'every'",
+    )?;
+    if let Some(Interval(every)) = schedule.every {
+        let is_whole = !every.is_zero() && every.subsec_nanos() == 0;
+        require(is_whole, "schedule.every", "expected a whole number of seconds, and at least one")?;
+        return require(schedule.time_zone.is_none(), "schedule.time_zone", "requires 'cron'");
+    }
     if let Err(error) = schedule.pattern() {
         let error = error.to_string();
         let text = format!(

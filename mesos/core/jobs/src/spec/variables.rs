@@ -6,7 +6,7 @@ use super::{Network, Program, Spec};
 use crate::run::Run;
 
 /// The longest argument or variable that Linux accepts.
-const VALUE_BYTES_MAX: usize = 128 << 10;
+pub(super) const VALUE_BYTES_MAX: usize = 128 << 10;
 /// The limit for all expanded values of a program.
 const TOTAL_BYTES_MAX: usize = 1 << 20;
 /// How many variables can refer to each other in a chain.

@@ -16,6 +16,13 @@ impl Spec {
         warnings.extend(self.signal_to_shell());
         warnings.extend(self.unexpanded_port());
         warnings.extend(self.dropped_variables());
+        for doubt in self.try_templates().unwrap_or_default() {
+            let line = doubt.template_line.unwrap_or(1);
+            warnings.push(format!(
+                "{} could not be checked with sample values: line {line}: {}",
+                doubt.field, doubt.text
+            ));
+        }
         warnings
     }
 
@@ -68,8 +75,11 @@ impl Spec {
     fn signal_to_shell(&self) -> Option<String> {
         let mut words = self.command.as_ref()?.split(|it: char| it.is_whitespace() || ";&|(".contains(it));
         let is_prepared = words.any(|word| word == "exec" || word == "trap");
-        let file =
-            self.files.iter().find(|file| matches!(file.on_change, OnChange::Signal(_)) && !is_prepared)?;
+        let is_signal = |reaction| matches!(reaction, OnChange::Signal(_));
+        let file = self
+            .files
+            .iter()
+            .find(|file| (is_signal(file.on_change) || is_signal(file.on_edit)) && !is_prepared)?;
         Some(format!(
             "the signal for file '{}' goes to the shell of 'command', and kills the task: start the program with \
              'exec', or use 'args'",

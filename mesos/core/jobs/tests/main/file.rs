@@ -55,6 +55,23 @@ fn error_names_the_line_and_field() {
         ("kind = 'system'\ncount = 2", "line 4: count: does not apply to a system job"),
         ("parameters.A = 1", "line 3: parameters.A: applies only to a batch or scheduled job"),
         ("sidecars = [{ name = 'a' }]", "line 3: sidecars[0].command: is required"),
+        ("image = ' base '", "line 3: image: must not contain blanks"),
+        ("schedule = { every = '90m', cron = '@daily' }", "line 3: schedule: requires either"),
+        ("schedule.every = '1500ms'", "line 3: schedule.every: expected a whole number of seconds"),
+        ("health = { command = 'a', args = ['a'] }", "line 3: health: requires either"),
+        (
+            "update = { stop_first = true, min_healthy = 1 }",
+            "line 3: update.min_healthy: must be less than count",
+        ),
+        (
+            "init = [{ name = 'a', command = 'a', restart_alone = true }]",
+            "line 3: init[0].restart_alone: applies only",
+        ),
+        ("files = [{ path = 'a', template = '', mode = 999 }]", "line 3: files[0].mode: expected octal"),
+        (
+            "count = 3\nfiles = [{ path = 'a', template = '{{ [1, 2][env.MESOS_JOB_INSTANCE | int] }}' }]",
+            "line 4: files[0].template: in instance 2: ",
+        ),
         ("update.promote = 'auto'", "line 3: update.promote: requires 'canaries'"),
         (
             "[[files]]\npath = 'a'\ntemplate = \"\"\"\nfine\n{{ env.A }}\"\"\"",
@@ -193,4 +210,46 @@ fn day_fields_follow_crontab() {
         let days: Vec<_> = times.map(|time| format_time(time, &job)[5..10].to_owned()).collect();
         assert_eq!(days, expected, "{cron}");
     }
+}
+
+#[test]
+fn nesting_is_limited_in_every_form() {
+    let key = "a.".repeat(20);
+    let product = format!("{}{}", format!("{key}a = {{").repeat(70), "}".repeat(70));
+    let header = format!("[{key}a]\n{key}a = 1");
+    let json = format!("{}1{}", r#"{"a":"#.repeat(33), "}".repeat(33));
+    for text in [product, header, json, format!("a = {}", "[".repeat(100_000))] {
+        assert!(Spec::parse(&text).unwrap_err().problem.contains("at most 32 levels"), "{}", &text[..40]);
+    }
+    assert!(mesos_jobs::spec::document(&format!("{}a = 1.5", "a.".repeat(31))).is_ok());
+}
+
+#[test]
+fn mode_is_octal_however_it_is_written() {
+    for mode in ["600", "0o600", "'0600'"] {
+        let file = &spec(&format!("command = 'a'; files = [{{ path = 'a', template = '', mode = {mode} }}]"))
+            .files[0];
+        assert_eq!(file.mode.unwrap().0, 0o600);
+    }
+}
+
+#[test]
+fn script_in_an_argument_has_the_same_line_endings_in_a_windows_file() {
+    let text = "name = 'a'\nargs = ['sh', '''\none\ntwo''']\n";
+    assert_eq!(Spec::parse(&text.replace('\n', "\r\n")).unwrap(), Spec::parse(text).unwrap());
+}
+
+#[test]
+fn interval_has_fixed_times() {
+    let schedule = spec("command = 'a'; kind = 'scheduled'; schedule.every = '90m'").schedule.unwrap();
+    assert_eq!(Vec::from_iter(schedule.upcoming(5400).take(2)), [10_800, 16_200]);
+}
+
+#[test]
+fn template_that_depends_on_an_unknown_value_gets_only_a_warning() {
+    let lines = "kind = 'batch'; manual = true; command = 'a'; parameters.A.required = true";
+    let warnings =
+        |template| spec(&format!("{lines}; files = [{{ path = 'a', template = '{template}' }}]")).warnings();
+    assert_eq!(warnings("{{ env.A | int + env.A | int }}"), [""; 0]);
+    assert!(warnings("{{ [1][env.A | int] }}")[0].contains("could not be checked"));
 }

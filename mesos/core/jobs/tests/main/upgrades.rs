@@ -57,7 +57,10 @@ fn shows(harness: &Harness, key: &str) -> bool {
     harness.log.iter().any(|entry| {
         let mut records: Vec<serde_json::Value> = serde_json::from_slice(entry).unwrap();
         for header in records.iter_mut().filter_map(|record| record.pointer_mut("/Job/1")) {
-            header.as_object_mut().unwrap().remove("newer_history");
+            header
+                .as_object_mut()
+                .unwrap()
+                .retain(|field, _| !["newer_history", "history_of_0_1_3"].contains(&&**field));
         }
         serde_json::to_string(&records).unwrap().contains(&format!("\"{key}\":"))
     })
@@ -135,4 +138,14 @@ fn schedule_follows_a_corrected_clock_and_repeats_no_time() {
     harness.cluster.now = ahead;
     harness.fail_over(0).run(20);
     assert_eq!(harness.launches().len(), 4);
+}
+
+#[test]
+fn log_has_no_key_of_this_release_once_no_job_uses_one() {
+    let mut harness = running(&["a", "b"], 1);
+    harness.apply("command = 'one'; priority = 1; restart.unreachable_delay = 1").run(30);
+    assert!(shows(&harness, "priority"));
+    harness.apply("command = 'one'; restart.unreachable_delay = 1").run(30);
+    assert!(!shows(&harness, "priority"));
+    assert_eq!(harness.fail_over(0).status().versions, [1, 2, 3]);
 }

@@ -1,6 +1,6 @@
 //! What an upgrade to this release, or a rollback from it, would refuse or lose.
 
-use mesos_jobs::StoredJob;
+use mesos_jobs::{Release, StoredJob};
 
 use crate::args::EarlierRelease;
 use crate::commands::doctor::cluster::{Direction, Facts, ReleaseChange};
@@ -71,7 +71,7 @@ fn upgrade(facts: &Facts) -> Vec<Finding> {
                 "upgrade-job-refused",
                 &job,
                 format!("it keeps running, but this release refuses its file: {problem}"),
-                "correct the file before the next 'mesos job apply' or 'scale'",
+                "correct the file before the next 'mesos job apply'",
             )),
         }
     }
@@ -128,24 +128,34 @@ fn rollback(facts: &Facts, release: EarlierRelease) -> Vec<Finding> {
 }
 
 fn rollback_of_job(subject: &str, job: &StoredJob, release: EarlierRelease) -> Option<Finding> {
-    let mut keys: Vec<_> = job.in_use.iter().flat_map(|spec| spec.keys_after_format_1()).collect();
+    let (release, number) = match release {
+        EarlierRelease::V0_1_0 => {
+            return Some(Finding::error(
+                "rollback-job-refused",
+                subject,
+                "release 0.1.0 has no job server",
+                "purge the job",
+            ));
+        }
+        EarlierRelease::V0_1_1 => (Release::V0_1_1, "0.1.1"),
+        EarlierRelease::V0_1_2 => (Release::V0_1_2, "0.1.2"),
+    };
+    let mut keys: Vec<_> = job.in_use.iter().flat_map(|spec| spec.keys_after(release)).collect();
     keys.sort_unstable();
     keys.dedup();
-    let forgotten: Vec<_> = job.newer_history.iter().map(u64::to_string).collect();
+    let newer = job.history.iter().filter(|(_, spec)| !spec.keys_after(release).is_empty());
+    let forgotten: Vec<_> = newer.map(|(version, _)| version.to_string()).collect();
     match release {
-        EarlierRelease::V0_1_0 => Some(Finding::error(
+        _ if !keys.is_empty() => Some(Finding::error(
             "rollback-job-refused",
             subject,
-            "release 0.1.0 has no job server",
-            "purge the job",
-        )),
-        EarlierRelease::V0_1_1 if !keys.is_empty() => Some(Finding::error(
-            "rollback-job-refused",
-            subject,
-            format!("the job server of release 0.1.1 does not start while the job uses: {}", keys.join(", ")),
+            format!(
+                "the job server of release {number} does not start while the job uses: {}",
+                keys.join(", ")
+            ),
             "apply a file without these keys, or purge the job",
         )),
-        EarlierRelease::V0_1_2 if job.spec.dropped_variables().is_some() => Some(Finding::warning(
+        Release::V0_1_2 if job.spec.dropped_variables().is_some() => Some(Finding::warning(
             "rollback-job-file",
             subject,
             "it keeps running, but release 0.1.2 refuses its file, because a shell may drop one of its variables",

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use mesos_task_options::template::Template;
+use mesos_task_options::template::TEMPLATE_BYTES_MAX;
 
 use super::{
     NAME, Problem, is_name, require, validate_path, validate_program, validate_requests,
     validate_variable_name,
 };
-use crate::spec::{File, Spec};
+use crate::spec::{File, OnChange, Spec};
 
 /// The maximum number of init steps and sidecars together, and of files.
 const MEMBERS_MAX: usize = 16;
@@ -25,6 +25,11 @@ impl Spec {
             check(is_name(&member.name), "name", NAME)?;
             check(!member.name.starts_with("run-"), "name", "the prefix run- is reserved")?;
             check(names.insert(&member.name), "name", "is that of another init step or sidecar")?;
+            check(
+                !member.restart_alone || table.starts_with("sidecars"),
+                "restart_alone",
+                "applies only to a sidecar",
+            )?;
             let has_arguments = !member.args.is_empty() || !member.entrypoint_args.is_empty();
             let is_distinct = member.image.is_some() || member.command.is_some() || has_arguments;
             check(is_distinct, "command", "is required without 'args', 'entrypoint_args' or 'image'")?;
@@ -47,10 +52,15 @@ impl Spec {
         require(self.files.len() <= FILES_MAX, "files", "has more than 32 entries")?;
         for (index, file) in self.files.iter().enumerate() {
             self.validate_file_path(index, file)?;
-            self.validate_template(index, file)?;
+            self.validate_content(index, file)?;
+        }
+        let references = self.references();
+        if let Some(own) = references.iter().find(|it| it.is_to_own_instances() && !self.kind.is_service()) {
+            let text = "only a service can list its instances".to_owned();
+            return Err(Problem::in_template(own.file, own.dependency.line, text));
         }
         require(
-            self.referenced_jobs().len() <= REFERENCED_JOBS_MAX,
+            BTreeSet::from_iter(references.iter().map(|it| it.job(self))).len() <= REFERENCED_JOBS_MAX,
             "files",
             "use the endpoints of more than 128 jobs",
         )
@@ -77,7 +87,7 @@ impl Spec {
         require(!is_in_volume || path.starts_with('/'), field, "must not be inside a volume of the sandbox")
     }
 
-    fn validate_template(&self, index: usize, file: &File) -> Result<(), Problem> {
+    fn validate_content(&self, index: usize, file: &File) -> Result<(), Problem> {
         let source = match (&file.template, &file.source) {
             (Some(template), None) => template,
             (None, Some(_)) => {
@@ -91,9 +101,18 @@ impl Spec {
                 ));
             }
         };
-        let variables = self.expand_sample(self.program(), None).map(|it| it.variables).unwrap_or_default();
-        Template::parse(source)
-            .and_then(|template| template.try_out(variables, self.secrets.keys().cloned().collect()))
-            .map_err(|error| Problem::in_template(index, error.line, error.problem))
+        let check = |holds, key, problem| require(holds, &format!("files[{index}].{key}"), problem);
+        check(!file.is_editable() || self.kind.is_service(), "on_edit", "applies only to a service")?;
+        let follows_endpoints = file.on_change != OnChange::default();
+        check(
+            !file.literal || !follows_endpoints,
+            "on_change",
+            "a literal file has no endpoints; use 'on_edit'",
+        )?;
+        check(
+            !file.literal || source.len() <= TEMPLATE_BYTES_MAX,
+            "template",
+            "a file has at most 65536 bytes",
+        )
     }
 }
