@@ -16,7 +16,7 @@ use std::process::ExitCode;
 use super::show;
 use crate::args::job::Job;
 pub(super) use client::Client;
-pub(super) use migration::{Affected, Shortfall};
+pub(super) use migration::Affected;
 use rollout::Action;
 
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {

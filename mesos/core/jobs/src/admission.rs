@@ -1,16 +1,19 @@
-//! The checks that a definition must pass before it becomes a job's version.
+//! The one door: every change passes [`Scheduler::admit`], and a plan is its dry run.
 
+mod actions;
 mod other_jobs;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::change::Volumes;
+use crate::change::{Change, Volumes};
 use crate::error::{Error, require};
+use crate::header::Goal;
 use crate::instance::InheritedVolumes;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
-use crate::spec::{INSTANCES_MAX, Kind, Source, Spec, Volume};
+use crate::spec::{INSTANCES_MAX, Kind, Problem, Source, Spec, Volume};
+use crate::versions::Tasks;
 use crate::view::Plan;
 
 const JOBS_MAX: usize = 10_000;
@@ -21,7 +24,7 @@ const DEFINITION_BYTES_MAX: usize = 256 << 20;
 pub type Permission<'a> = &'a dyn Fn(&Spec) -> bool;
 
 /// The error omits the user and the role, because the caller may be unable to view the job.
-pub(crate) fn authorize_stored(spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+fn authorize_stored(spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
     if allowed(spec) {
         return Ok(());
     }
@@ -38,7 +41,8 @@ impl Scheduler {
     ///
     /// Fails if applying it would fail.
     pub fn plan(&self, spec: &Spec, volumes: Volumes, allowed: Permission<'_>) -> Result<Plan, Error> {
-        let spec = self.admit_file(&spec.name, spec, volumes, allowed)?;
+        let spec =
+            self.admit(&spec.name, &Change::Apply { spec: Arc::new(spec.clone()), volumes }, allowed)?;
         let job = self.state.job(&spec.name);
         let old = job.map_or_else(Arc::default, |job| Arc::clone(job.spec()));
         let (running, count) = match spec.kind {
@@ -49,11 +53,14 @@ impl Scheduler {
         };
         let is_new_run = spec.kind == Kind::Batch && old != spec;
         let replaces_tasks = is_new_run || !old.has_same_tasks(&spec);
+        let changed = if replaces_tasks { running.min(count) } else { 0 };
+        let is_edit = job.is_some_and(|job| job.editable_version(&spec, Tasks::KeepIfSame).is_some());
         Ok(Plan {
             version: job.map(|job| job.header.current.number),
             differences: old.differences(&spec),
             start: count.saturating_sub(running),
-            replace: if replaces_tasks { running.min(count) } else { 0 },
+            replace: if is_edit { 0 } else { changed },
+            edit: if is_edit { changed } else { 0 },
             stop: running.saturating_sub(count),
             count: Some(spec.count),
             user: spec.user.clone(),
@@ -62,7 +69,7 @@ impl Scheduler {
     }
 
     /// Returns the job, if it exists and the caller may change it.
-    pub(crate) fn changeable(&self, name: &str, allowed: Permission<'_>) -> Result<Option<&Job>, Error> {
+    fn changeable(&self, name: &str, allowed: Permission<'_>) -> Result<Option<&Job>, Error> {
         let Some(job) = self.state.job(name) else { return Ok(None) };
         for version in job.header.versions_in_use() {
             authorize_stored(&version.spec, allowed)?;
@@ -70,40 +77,74 @@ impl Scheduler {
         Ok(Some(job))
     }
 
-    /// Checks a job file, also against the other jobs.
-    pub(crate) fn admit_file(
-        &self,
-        name: &str,
-        spec: &Spec,
-        volumes: Volumes,
-        allowed: Permission<'_>,
-    ) -> Result<Arc<Spec>, Error> {
-        let spec = self.admit(name, spec, volumes, allowed)?;
-        let can_list_agents = spec.kind != Kind::System || !self.inventory.is_unsupported();
-        require(
-            can_list_agents,
-            "kind: a system job needs a master that lists its agents to the job server",
-        )?;
-        self.check_support(&spec)?;
-        self.check_against_other_jobs(&spec, allowed)?;
-        Ok(spec)
-    }
-
-    /// Checks a new definition, and fills in its user and count.
+    /// Checks a change, and returns the job's definition after it.
     pub(crate) fn admit(
         &self,
         name: &str,
-        spec: &Spec,
-        volumes: Volumes,
+        change: &Change,
         allowed: Permission<'_>,
     ) -> Result<Arc<Spec>, Error> {
+        if let Change::Apply { spec, volumes } = change {
+            let spec = self.complete_file(name, spec, allowed)?;
+            self.check_definition(&spec, *volumes, None, allowed)?;
+            return Ok(spec);
+        }
+        let job = self.changeable(name, allowed)?.ok_or_else(|| Error::NotFound(name.to_owned()))?;
+        self.check_action(job, change)?;
+        let (spec, volumes) = match *change {
+            Change::Scale { count } => (scaled(job.spec(), count)?, Volumes::MustStay),
+            // It changes no volume.
+            Change::Restart { .. } => (Arc::clone(job.spec()), Volumes::MayChange),
+            Change::Rollback { version, volumes } => {
+                let target = job.rollback_target(version)?;
+                authorize_stored(&target.spec, allowed)?;
+                let spec = job.definition_after_rollback(target);
+                scaled(&target.spec, spec.count)?;
+                (spec, volumes)
+            }
+            _ => return Ok(Arc::clone(job.spec())),
+        };
+        self.check_definition(&spec, volumes, Some(job), allowed)?;
+        Ok(spec)
+    }
+
+    /// Checks what a job would run. If the definition is one of those that `stored` has, a rule that the job already
+    /// breaks does not apply, so that a job from before that rule can still be operated.
+    fn check_definition(
+        &self,
+        spec: &Spec,
+        volumes: Volumes,
+        stored: Option<&Job>,
+        allowed: Permission<'_>,
+    ) -> Result<(), Error> {
+        self.check_volumes(spec, volumes)?;
+        self.check_limits(spec)?;
+        let check = |rule: &dyn Fn(&Spec) -> Result<(), Error>, exempt: Option<&Job>| match rule(spec) {
+            Err(_) if exempt.is_some_and(|job| rule(job.spec()).is_err()) => Ok(()),
+            verdict => verdict,
+        };
+        check(&|spec| self.check_support(spec), stored)?;
+        check(&|spec| self.check_name(spec, allowed), stored)?;
+        // A stopped job has given up its ports.
+        check(
+            &|spec| self.check_fixed_ports(spec, allowed),
+            stored.filter(|job| job.header.goal == Goal::Run),
+        )?;
+        check(&|spec| self.check_references(spec, allowed), stored)?;
+        check(&|spec| self.check_restart_cycles(spec), stored)
+    }
+
+    /// Checks a job file by itself and against the caller's permissions, and fills in its user and count.
+    fn complete_file(&self, name: &str, spec: &Spec, allowed: Permission<'_>) -> Result<Arc<Spec>, Error> {
         require(spec.name == name, "the name in the file differs from the name in the request")?;
         let mut spec = spec.clone();
         if spec.keep_count {
             spec.count = self.current_count(name).unwrap_or(spec.count);
         }
-        spec.validate().map_err(|problem| Error::Invalid(format!("{}: {}", problem.field, problem.text)))?;
-        spec.keep_count = false;
+        spec.validate().map_err(invalid)?;
+        if std::mem::take(&mut spec.keep_count) {
+            spec.try_templates().map_err(Error::Field)?;
+        }
         spec.user.get_or_insert_with(|| self.framework.user.clone());
         if !allowed(&spec) {
             let access = spec.access();
@@ -116,8 +157,6 @@ impl Scheduler {
                 "kind: cannot be changed; run 'mesos job stop --purge' first",
             )?;
         }
-        self.check_volumes(&spec, volumes)?;
-        self.check_limits(&spec)?;
         Ok(Arc::new(spec))
     }
 
@@ -131,7 +170,7 @@ impl Scheduler {
     }
 
     /// Rejects a definition with which an instance would not find the data that it has.
-    pub(crate) fn check_volumes(&self, new: &Spec, volumes: Volumes) -> Result<(), Error> {
+    fn check_volumes(&self, new: &Spec, volumes: Volumes) -> Result<(), Error> {
         let inherited = self.inherited_volumes(&new.name);
         if let Some(conflict) = inherited.values().find_map(|volumes| volumes.conflict(new))
             && volumes == Volumes::MustStay
@@ -204,7 +243,7 @@ impl Scheduler {
         by_instance
     }
 
-    pub(crate) fn check_limits(&self, spec: &Spec) -> Result<(), Error> {
+    fn check_limits(&self, spec: &Spec) -> Result<(), Error> {
         let others = || self.state.live_jobs().filter(|job| job.spec().name != spec.name);
         require(others().count() < JOBS_MAX, &format!("the limit of {JOBS_MAX} jobs is reached"))?;
         let instances = others().map(Job::count).sum::<u32>() + spec.count;
@@ -214,6 +253,24 @@ impl Scheduler {
         )?;
         let bytes: usize = others().flat_map(|job| job.header.versions()).map(|version| version.bytes).sum();
         require(bytes < DEFINITION_BYTES_MAX, "the stored job files exceed 256 MB: purge unused jobs")
+    }
+}
+
+fn invalid(problem: Problem) -> Error {
+    Error::Invalid(problem.to_string())
+}
+
+/// Returns a stored definition with another count, unless that count causes a problem.
+fn scaled(stored: &Spec, count: u32) -> Result<Arc<Spec>, Error> {
+    let problem_with = |count| {
+        let mut spec = Spec { count, ..stored.clone() };
+        // A count below it is allowed, and lowers it.
+        spec.update.min_healthy = None;
+        spec.validate().err()
+    };
+    match problem_with(count) {
+        Some(problem) if problem_with(stored.count).as_ref() != Some(&problem) => Err(invalid(problem)),
+        _ => Ok(Arc::new(Spec { count, ..stored.clone() })),
     }
 }
 

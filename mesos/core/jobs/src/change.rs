@@ -5,17 +5,17 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
-use crate::admission::{Permission, authorize_stored};
-use crate::digests::Digests;
-use crate::error::{Error, require};
-use crate::header::{Goal, Pull, Version};
+use crate::admission::Permission;
+use crate::error::Error;
+use crate::header::Goal;
 use crate::instance::{Instance, Key};
 use crate::inventory::{Inventory, Scope};
 use crate::job::Job;
-use crate::rollout::{Rollout, RolloutState};
-use crate::run::{Parameters, RunState};
+use crate::rollout::Rollout;
+use crate::run::Parameters;
 use crate::scheduler::Scheduler;
 use crate::spec::{Kind, Spec};
+use crate::versions::Tasks;
 use crate::volumes::Home;
 
 /// A request to change a job.
@@ -127,12 +127,7 @@ impl Scheduler {
         allowed: Permission<'_>,
         now: Time,
     ) -> Result<Rollout, Error> {
-        let spec = self.definition_after(name, &change, allowed)?;
-        if let Some(problem) =
-            self.describe_stranded_tasks(name).filter(|_| matches!(change, Change::Stop { .. }))
-        {
-            return Err(Error::Invalid(problem));
-        }
+        let spec = self.admit(name, &change, allowed)?;
         if self.state.identity.framework_id.is_none() && self.state.live_jobs().next().is_none() {
             // The first job makes the server register, and its predecessor may have disconnected by now.
             self.verify_log();
@@ -141,28 +136,27 @@ impl Scheduler {
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         let mut run = None;
         match change {
-            Change::Apply { volumes, .. } => {
+            Change::Apply { spec: file, volumes } => {
                 job.apply(spec, Tasks::KeepIfSame, now);
+                job.set_keeps_count(file.keep_count);
                 job.allow_volume_change(volumes, now);
             }
             Change::Rollback { version, volumes } => {
-                let revision = job.rollback_target(version)?.revision;
-                job.apply(spec, Tasks::Restore { revision }, now);
-                job.header.edit().canaries = None;
+                job.roll_back(version, spec, now)?;
                 job.allow_volume_change(volumes, now);
             }
-            Change::Run { parameters } => run = Some(job.request_run(parameters, now)?),
-            Change::Promote {} => job.promote(now)?,
-            Change::Restart { pull } => job.restart(pull, now)?,
+            Change::Run { parameters } => run = Some(job.request_run(parameters, now)),
+            Change::Promote {} => job.promote(now),
+            Change::Restart { pull } => job.restart(pull, now),
             Change::Scale { count } => job.scale(count, now),
             Change::Stop { purge } => {
                 job.cancel_runs();
                 job.begin_rollout(if purge { Goal::Remove } else { Goal::Stop }, now);
                 job.header.edit().stopped_at_serial = Some(serial);
             }
-            Change::Release { instance } => job.release(instance, &self.inventory, serial, now)?,
+            Change::Release { instance } => job.release(instance, &self.inventory, serial, now),
             Change::Pin { instance, agent } => {
-                job.pin_by_operator(instance, &agent, &self.inventory, serial, now)?
+                job.pin_by_operator(instance, &agent, &self.inventory, serial, now)
             }
             Change::Migrate { agents } => job.evict(|agent| agents.iter().any(|id| id == agent), now),
         }
@@ -174,111 +168,9 @@ impl Scheduler {
         self.agenda.record(name, job);
         Ok(Rollout { run, ..job.header.rollout.clone() })
     }
-
-    /// Checks a change, and returns the job's definition after it.
-    fn definition_after(
-        &self,
-        name: &str,
-        change: &Change,
-        allowed: Permission<'_>,
-    ) -> Result<Arc<Spec>, Error> {
-        if let Change::Apply { spec, volumes } = change {
-            return self.admit_file(name, spec, *volumes, allowed);
-        }
-        let job = self.changeable(name, allowed)?.ok_or_else(|| Error::NotFound(name.to_owned()))?;
-        match *change {
-            Change::Scale { count } => {
-                require(
-                    job.spec().kind != Kind::Batch,
-                    "a batch job cannot be scaled: apply it with another count",
-                )?;
-                require(
-                    job.spec().kind != Kind::System,
-                    "a system job has one instance on each matching agent",
-                )?;
-                let mut spec = Spec { count, ..Spec::clone(job.spec()) };
-                // A count below it is allowed, and lowers it.
-                spec.update.min_healthy = None;
-                self.admit(name, &spec, Volumes::MustStay, allowed)
-            }
-            Change::Rollback { version, volumes } => {
-                let spec = &job.rollback_target(version)?.spec;
-                authorize_stored(spec, allowed)?;
-                self.check_volumes(spec, volumes)?;
-                self.check_support(spec)?;
-                self.check_restart_cycles(spec)?;
-                self.check_limits(spec)?;
-                Ok(Arc::clone(spec))
-            }
-            Change::Restart { .. } => {
-                self.check_limits(job.spec())?;
-                Ok(Arc::clone(job.spec()))
-            }
-            _ => Ok(Arc::clone(job.spec())),
-        }
-    }
-}
-
-/// Whether a new version needs new tasks even if its definition is the same, and which images they run.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Tasks {
-    /// New tasks resolve their tags again.
-    KeepIfSame,
-    /// They must have the images of this revision.
-    Restore { revision: u64 },
-    /// New ones, with the current images.
-    Replace,
-    /// New ones, which resolve their tags again.
-    Pull,
 }
 
 impl Job {
-    fn rollback_target(&self, number: Option<u64>) -> Result<&Version, Error> {
-        let mut versions = self.header.versions();
-        let name = &self.spec().name;
-        let current = &self.header.current;
-        let differs = |version: &Version| {
-            version.spec != current.spec
-                || self.header.have_different_images(version.revision, current.revision)
-        };
-        match number {
-            Some(number) => versions
-                .rfind(|version| version.number == number)
-                .ok_or_else(|| Error::Invalid(format!("job '{name}' has no version {number}"))),
-            None => versions
-                .rfind(|version| version.is_stable && differs(version))
-                .ok_or_else(|| Error::Invalid(format!("job '{name}' has no earlier stable version"))),
-        }
-    }
-
-    fn apply(&mut self, spec: Arc<Spec>, tasks: Tasks, now: Time) {
-        if self.header.is_purged {
-            self.revive(&spec);
-        }
-        let is_unchanged = spec == *self.spec() && self.can_keep_tasks(&self.header.current, tasks);
-        let is_degraded = self.is_service() && self.is_degraded();
-        let is_on_course = match self.header.rollout.state {
-            RolloutState::InProgress => true,
-            RolloutState::Succeeded => !is_degraded,
-            RolloutState::Failed | RolloutState::RollingBack | RolloutState::RolledBack => false,
-        };
-        if is_unchanged && is_on_course && self.header.goal == Goal::Run {
-            return;
-        }
-        if spec.schedule != self.spec().schedule {
-            self.header.edit().scheduled_until = self.header.scheduled_until.max(now.as_secs());
-        }
-        if !is_unchanged {
-            self.add_version(spec, tasks);
-        }
-        let repair = is_degraded.then(|| self.repair_observation());
-        self.begin_rollout(Goal::Run, now);
-        self.repair = repair;
-        if self.spec().kind == Kind::Batch && !self.spec().manual {
-            self.start_run(now);
-        }
-    }
-
     fn allow_volume_change(&mut self, volumes: Volumes, now: Time) {
         self.volumes = volumes;
         if volumes == Volumes::MayChange {
@@ -287,140 +179,34 @@ impl Job {
         }
     }
 
-    /// Turns the remains of a purged job into a new one, which finds the same volumes.
-    fn revive(&mut self, spec: &Spec) {
-        if spec.role != self.spec().role {
-            // The volumes of another role are out of reach.
-            self.instances.remove_if(|_, instance| {
-                let inherited = instance.pin.as_ref().and_then(|pin| pin.inherited.as_ref());
-                inherited.is_none_or(|volumes| volumes.role != spec.role)
-            });
-        }
-        *self.header.edit() = Default::default();
-    }
-
-    fn restart(&mut self, pulls_image: bool, now: Time) -> Result<(), Error> {
-        let spec = Arc::clone(self.spec());
-        let image = spec.images().next().cloned();
-        require(!pulls_image || image.is_some(), "the job has no image to pull")?;
-        let only_pulls = spec.manual && pulls_image;
-        let starts_run = !self.is_service() && !only_pulls;
-        if starts_run {
-            self.check_parameters(&Parameters::new())?;
-        }
-        if pulls_image {
-            self.add_version(spec, Tasks::Pull);
-        } else if self.is_service() {
-            self.add_version(spec, Tasks::Replace);
-        }
-        if let Some(image) = image.filter(|_| pulls_image) {
-            self.header.edit().pull = Some(Pull { image, revision: self.header.current.revision });
-            self.pulled_on.clear();
-        }
-        self.begin_rollout(Goal::Run, now);
-        if starts_run {
-            self.start_run(now);
-        }
-        Ok(())
-    }
-
-    fn start_run(&mut self, now: Time) {
-        self.cancel_runs();
-        self.header.edit().awaited_run = Some(self.add_run(now.as_secs(), RunState::Queued));
-    }
-
-    /// Returns whether the tasks of a version with the same definition can stay.
-    fn can_keep_tasks(&self, version: &Version, tasks: Tasks) -> bool {
-        match tasks {
-            Tasks::KeepIfSame => true,
-            Tasks::Restore { revision } => !self.header.have_different_images(version.revision, revision),
-            Tasks::Replace | Tasks::Pull => false,
-        }
-    }
-
-    fn add_version(&mut self, spec: Arc<Spec>, tasks: Tasks) {
-        let number = self.header.next_version_number();
-        let previous_revision = self.header.current.revision;
-        let has_same_tasks = |version: &&Version| {
-            version.number != 0 && version.spec.has_same_tasks(&spec) && self.can_keep_tasks(version, tasks)
-        };
-        let same = self.header.versions_in_use().find(has_same_tasks);
-        let digests = match tasks {
-            Tasks::KeepIfSame | Tasks::Pull => spec.images().next().map(|_| Digests::new()),
-            Tasks::Restore { revision } => self.header.digests.get(&revision).cloned(),
-            Tasks::Replace => self.header.digests.get(&previous_revision).cloned(),
-        };
-        let version = Version {
-            number,
-            revision: same.map_or(number, |version| version.revision),
-            is_stable: false,
-            is_unproven: same.is_none_or(|version| version.is_unproven),
-            bytes: crate::stored::encode(Spec::clone(&spec)).len(),
-            spec,
-        };
-        if let Some(digests) = digests.filter(|_| version.revision == number) {
-            self.header.edit().digests.insert(number, digests);
-        }
-        self.header.edit().switch_to(version);
-        self.plan_canaries(previous_revision);
-    }
-
-    /// Also scales the version that a failed rollout would restore.
-    fn scale(&mut self, count: u32, now: Time) {
-        let in_use: Vec<_> = self.header.versions_in_use().map(|version| version.number).collect();
-        let header = self.header.edit();
-        for version in header.history.iter_mut().chain([&mut header.current]) {
-            if in_use.contains(&version.number) {
-                Arc::make_mut(&mut version.spec).count = count;
-            }
-        }
-        self.begin_rollout(Goal::Run, now);
-    }
-
-    fn release(&mut self, index: u32, inventory: &Inventory, serial: u64, now: Time) -> Result<(), Error> {
-        let hostnames = match (self.pin(index), self.home(inventory, self.spec(), index)) {
+    /// Returns the hostnames of the agents whose volumes a release gives up.
+    pub(crate) fn hosts_to_release(&self, index: u32, inventory: &Inventory) -> Vec<String> {
+        match (self.pin(index), self.home(inventory, self.spec(), index)) {
             (Some(pin), _) => vec![pin.hostname.clone()],
-            (None, Home::Ambiguous(hostnames) | Home::OtherVolumes(hostnames))
-                if self.released(index).is_none() =>
-            {
-                hostnames
-            }
-            (None, Home::Agent(agent)) if self.released(index).is_none() => {
-                vec![inventory.hostname(&agent).to_owned()]
-            }
-            (None, _) => return Err(Error::Invalid(format!("instance {index} has no local volume"))),
-        };
-        self.leave_volumes(index)?;
+            (None, _) if self.released(index).is_some() => Vec::new(),
+            (None, Home::Ambiguous(hostnames) | Home::OtherVolumes(hostnames)) => hostnames,
+            (None, Home::Agent(agent)) => vec![inventory.hostname(&agent).to_owned()],
+            (None, Home::Nowhere | Home::PossiblyAbsent) => Vec::new(),
+        }
+    }
+
+    fn release(&mut self, index: u32, inventory: &Inventory, serial: u64, now: Time) {
+        let hostnames = self.hosts_to_release(index, inventory);
+        self.leave_volumes(index);
         for hostname in hostnames {
             self.release_host(index, hostname, serial);
         }
         self.begin_rollout(self.header.goal, now);
-        Ok(())
     }
 
-    fn pin_by_operator(
-        &mut self,
-        index: u32,
-        agent: &str,
-        inventory: &Inventory,
-        serial: u64,
-        now: Time,
-    ) -> Result<(), Error> {
+    /// Returns whether an instance has data on several agents, between which the operator must select.
+    pub(crate) fn has_competing_volumes(&self, index: u32) -> bool {
+        self.rivals_of(index).next().is_some() || self.duplicate_hosts(index).next().is_some()
+    }
+
+    fn pin_by_operator(&mut self, index: u32, agent: &str, inventory: &Inventory, serial: u64, now: Time) {
         let spec = Arc::clone(self.spec());
-        require(spec.has_local_volumes(), "the job has no local volume")?;
-        require(index < spec.count, &format!("the job has no instance {index}"))?;
-        require(!agent.is_empty(), "agent: must not be empty")?;
         let hostname = inventory.hostname(agent);
-        let prefix = format!("{}.{index}.", spec.name);
-        let has_volume =
-            inventory.volumes_with_prefix(&spec.role, &prefix).any(|(_, holder)| holder == agent);
-        require(
-            has_volume || inventory.agent(agent).is_none() || inventory.is_unsupported(),
-            &format!(
-                "{hostname} has no volume of instance {index} in role '{}'; see 'mesos volumes'",
-                spec.role
-            ),
-        )?;
         let previous = self.pin(index).map(|pin| (&pin.agent, &pin.hostname));
         let holders =
             previous.into_iter().chain(self.rivals_of(index).map(|task| (&task.agent, &task.hostname)));
@@ -429,10 +215,10 @@ impl Job {
         if let (None, Home::Ambiguous(hosts)) = (previous, self.home(inventory, &spec, index)) {
             stale_hosts.extend(hosts.into_iter().filter(|host| host != hostname));
         }
-        if self.rivals_of(index).next().is_some() || self.duplicate_hosts(index).next().is_some() {
+        if self.has_competing_volumes(index) {
             self.retire_tasks_elsewhere(index, agent, now);
         } else {
-            self.leave_volumes(index)?;
+            self.leave_volumes(index);
         }
         for host in stale_hosts {
             self.release_host(index, host, serial);
@@ -443,23 +229,16 @@ impl Job {
             owner.edit().released.remove(hostname);
         }
         self.begin_rollout(self.header.goal, now);
-        Ok(())
     }
 
     /// Unpins an instance that has no task, and gives up its tasks on unreachable agents.
-    fn leave_volumes(&mut self, index: u32) -> Result<(), Error> {
-        let is_idle =
-            self.instances.iter().all(|(key, instance)| key.index != index || instance.tasks.is_empty());
-        require(
-            is_idle,
-            &format!("instance {index} has a task: wait until its agent is unreachable, or stop the job"),
-        )?;
+    fn leave_volumes(&mut self, index: u32) {
         for (_, instance) in self.instances.iter_mut().filter(|(key, _)| key.index == index) {
             instance.forget_missing_tasks();
             instance.edit().pin = None;
+            instance.edit().room = None;
             instance.edit().ambiguous_on.clear();
         }
-        Ok(())
     }
 
     /// Makes a service's tasks on the selected agents move, unless their volumes are there.

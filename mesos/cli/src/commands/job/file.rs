@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 use crate::api::InvalidField;
 use crate::args::job::{Init, Template};
 use crate::config::Config;
-use crate::output::{line, multiline};
+use crate::output::{line, multiline, note, plain};
 
 pub(super) fn init(args: &Init) -> Result<()> {
     let template = match args.kind {
@@ -34,8 +34,15 @@ pub(super) fn init(args: &Init) -> Result<()> {
 /// Reads a file, or standard input for `-`.
 pub(super) fn read_input(path: &Path, bytes_max: usize) -> Result<String> {
     if path == "-" {
-        let input = std::io::stdin().take(bytes_max as u64 + 1);
-        return std::io::read_to_string(input).context("cannot read standard input");
+        let mut bytes = Vec::new();
+        std::io::stdin()
+            .take(bytes_max as u64 + 1)
+            .read_to_end(&mut bytes)
+            .context("cannot read standard input")?;
+        if bytes.starts_with(&[0xff, 0xfe]) || bytes.starts_with(&[0xfe, 0xff]) {
+            bail!("standard input is UTF-16; convert it to UTF-8");
+        }
+        return String::from_utf8(bytes).context("standard input is not UTF-8");
     }
     Ok(stout::fs::read_text(path, bytes_max as u64)?)
 }
@@ -124,7 +131,14 @@ pub(super) fn read(path: &Path) -> Result<JobFile> {
 
 /// Gives a job the role and user of a team's member, where it has none.
 fn add_team_defaults(job: &mut Map<String, Value>, config: &Config) {
-    let Some(role) = &config.role else { return };
+    let Some(role) = &config.role else {
+        if let Some(user) = config.user.as_ref().filter(|_| job.get("user").is_none_or(Value::is_null)) {
+            note(&plain(&format!(
+                "warning: user '{user}' in config.toml is ignored, because that file has no role; set 'user' in the job file"
+            )));
+        }
+        return;
+    };
     for (key, default) in [("role", Some(role)), ("user", config.user.as_ref())] {
         if let Some(default) = default.filter(|_| job.get(key).is_none_or(Value::is_null)) {
             job.insert(key.to_owned(), json!(default));

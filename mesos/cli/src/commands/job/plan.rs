@@ -5,7 +5,7 @@ mod fit;
 use anyhow::{Result, bail};
 use mesos_jobs::Spec;
 use mesos_jobs::spec::{Difference, Kind, Problem};
-use mesos_jobs::view::{Plan, format_time};
+use mesos_jobs::view::{Plan, ServerStatus, format_time};
 use serde_json::{Value, json};
 use stout::Time;
 
@@ -127,16 +127,22 @@ fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
             plan.start, plan.replace, plan.stop
         ));
     }
-    if plan.replace > 0 && spec.update.canaries > 0 {
+    if plan.edit > 0 {
+        lines.push(format!("files: edited in {} running instances", plan.edit));
+    }
+    if plan.replace + plan.edit > 0 && spec.update.canaries > 0 {
         lines.push(format!("canaries: {} before the others", spec.update.canaries.min(spec.count)));
     }
     lines
 }
 
-/// Fails if no agent can run the new version of a running service. The job server checks that too, but it does not know
-/// the features of an agent before release 0.1.3 that requires authentication, or any under an older master.
+/// Fails if no agent can run the new version of a running service, and the job server cannot tell: it is older than
+/// release 0.1.3, or its master is, or such an agent requires authentication.
 pub(super) async fn refuse_unsupported_update(client: &Client, master: &Master, spec: &Spec) -> Result<()> {
     if !spec.kind.is_service() || spec.required_features().is_empty() {
+        return Ok(());
+    }
+    if client.get::<ServerStatus>("server").await.is_ok_and(|server| server.knows_features) {
         return Ok(());
     }
     let is_running = client.status(&spec.name).await.is_ok_and(|status| status.summary.healthy > 0);

@@ -2,9 +2,10 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use mesos_daemon::requests::encode;
-use mesos_jobs::view::{JobState, Status};
+use mesos_jobs::spec::Kind;
+use mesos_jobs::view::{JobState, Status, Summary};
 use mesos_jobs::{Rollout, RolloutState, RunState};
 use serde_json::{Value, json};
 
@@ -56,6 +57,7 @@ struct Submission<'a> {
     detach: bool,
     /// Whether the job disappears when the change is complete.
     removes: bool,
+    scales: bool,
 }
 
 pub(super) async fn apply(Waited { what, detach }: &Waited<File>) -> Result<()> {
@@ -67,7 +69,8 @@ pub(super) async fn apply(Waited { what, detach }: &Waited<File>) -> Result<()> 
     super::plan::refuse_unsupported_update(&client, &what.server.master, &spec).await?;
     let rollout =
         client.post(&file_path("apply", what), &text).await.map_err(|error| origin.explain(error))?;
-    let submission = Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false };
+    let submission =
+        Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false, scales: false };
     submission.follow(&client, rollout).await
 }
 
@@ -89,9 +92,10 @@ pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Acti
         && let Ok(status) = client.status(&what.name).await
         && let Some(image) = &status.spec.image
     {
-        note(&plain(&format!(
-            "agents use their cached copy of image {image}; --pull makes them pull it again"
-        )));
+        note(&plain(&match status.digests.get(image) {
+            Some(digest) => format!("image {image} stays at {digest}; --pull resolves its tag again"),
+            None => format!("agents use their cached copy of image {image}; --pull makes them pull it again"),
+        }));
     }
     if matches!(action, Action::Stop { .. })
         && let Ok(status) = client.status(&what.name).await
@@ -103,9 +107,15 @@ pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Acti
         )));
     }
     let removes = matches!(action, Action::Stop { purge: true });
-    Submission { server: &what.server, job: &what.name, detach: *detach, removes }
-        .follow(&client, rollout)
-        .await
+    Submission {
+        server: &what.server,
+        job: &what.name,
+        detach: *detach,
+        removes,
+        scales: matches!(action, Action::Scale { .. }),
+    }
+    .follow(&client, rollout)
+    .await
 }
 
 impl Submission<'_> {
@@ -131,13 +141,24 @@ impl Submission<'_> {
     fn judge(&self, status: &Status) -> Result<()> {
         let job = self.job;
         let rollout = &status.summary.rollout;
+        let Summary { healthy, count, .. } = status.summary;
         if status.summary.state == JobState::AwaitingPromotion {
+            ensure!(
+                !self.scales || healthy >= count as usize,
+                "only {healthy} of {count} instances are healthy; see 'mesos job status {job}'"
+            );
             note(&format!(
                 "the canaries are healthy; run 'mesos job promote {job}' or 'mesos job rollback {job}'"
             ));
             return Ok(());
         }
         if rollout.state == RolloutState::Succeeded {
+            if status.summary.kind == Kind::System && status.summary.done < count as usize {
+                let left = count as usize - status.summary.done;
+                note(&format!(
+                    "warning: {left} of {count} agents have no room for this version; see 'mesos job status {job}'"
+                ));
+            }
             if let Some(run) = status.summary.last_result.filter(|run| run.state == RunState::Failed)
                 && status.summary.state == JobState::Failed
             {
@@ -169,14 +190,17 @@ impl Submission<'_> {
     /// Prints the progress until the rollout ends. It outlasts a failover of the server or the master.
     async fn wait(&self, client: &Client, rollout: u64) -> Result<Status> {
         let mut printed = Vec::new();
-        let mut last_contact = Instant::now();
+        let waiting_since = Instant::now();
+        let mut last_contact = waiting_since;
         loop {
             let began = Instant::now();
             match client.status(self.job).await {
                 Ok(status) if status.summary.rollout.id != rollout => {
                     bail!("a later change has superseded this one")
                 }
-                Ok(status) if status.summary.state == JobState::AwaitingPromotion => return Ok(status),
+                Ok(status) if awaits_only_promotion(&status, self.scales, waiting_since.elapsed()) => {
+                    return Ok(status);
+                }
                 Ok(status) if status.summary.rollout.state.is_active() => {
                     let lines = progress(&status);
                     for text in lines.iter().filter(|text| !printed.contains(*text)) {
@@ -201,6 +225,13 @@ impl Submission<'_> {
             tokio::time::sleep((began.elapsed() * 4).clamp(POLL_INTERVAL, POLL_INTERVAL * 8)).await;
         }
     }
+}
+
+/// Returns whether the canaries are healthy, and after scaling, whether the other instances are too or have had their time.
+fn awaits_only_promotion(status: &Status, scales: bool, waited: Duration) -> bool {
+    let is_complete = !scales || status.summary.healthy >= status.summary.count as usize;
+    status.summary.state == JobState::AwaitingPromotion
+        && (is_complete || waited >= status.spec.update.timeout.0)
 }
 
 /// Returns why a job that should be running may not be, although its rollout has succeeded.

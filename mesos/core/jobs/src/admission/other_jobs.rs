@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 use super::Permission;
 use crate::error::Error;
 use crate::header::Goal;
+use crate::job::Job;
+use crate::rollout::RolloutState;
 use crate::scheduler::Scheduler;
 use crate::spec::{Kind, Problem, Reference, Spec};
 
@@ -18,25 +20,29 @@ fn covers(system: &Spec, other: &Spec) -> bool {
     system.kind == Kind::System && system.placement.attributes.iter().all(is_implied)
 }
 
-impl Scheduler {
-    pub(super) fn check_against_other_jobs(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
-        self.check_name(spec, allowed)?;
-        self.check_fixed_ports(spec, allowed)?;
-        self.check_references(spec, allowed)?;
-        self.check_restart_cycles(spec)
-    }
+/// A system job that has failed without a task may never fit, and must not block its ports for good.
+fn claims_ports(job: &Job) -> bool {
+    let has_failed = job.spec().kind == Kind::System && job.header.rollout.state == RolloutState::Failed;
+    job.is_service() && job.header.goal == Goal::Run && (!has_failed || job.tasks().next().is_some())
+}
 
-    /// Names that differ only in case share their DNS records, so a new job must not join those of another team.
-    fn check_name(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
-        let is_foreign = |other: &Spec| other.name.eq_ignore_ascii_case(&spec.name) && !allowed(other);
-        if self.state.job(&spec.name).is_none() && self.state.live_jobs().any(|job| is_foreign(job.spec())) {
+impl Scheduler {
+    /// Names that differ only in case share their DNS records. The tasks of a lost log already do.
+    pub(super) fn check_name(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        if self.state.job(&spec.name).is_some() {
+            return Ok(());
+        }
+        let is_inherited = self.unclaimed.contains_key(&spec.name);
+        let conflicts =
+            |other: &Spec| other.name.eq_ignore_ascii_case(&spec.name) && !(is_inherited && allowed(other));
+        if self.state.live_jobs().any(|job| conflicts(job.spec())) {
             return Err(Error::Field(Problem::new("name", "differs only in case from that of another job")));
         }
         Ok(())
     }
 
-    fn check_fixed_ports(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
-        let others = self.state.live_jobs().filter(|job| job.is_service() && job.header.goal == Goal::Run);
+    pub(super) fn check_fixed_ports(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        let others = self.state.live_jobs().filter(|job| claims_ports(job));
         for other in others.map(|job| job.spec()).filter(|other| other.name != spec.name) {
             let is_taken = |number: u16| number != 0 && other.ports.values().any(|port| port.host == number);
             let Some((name, port)) = spec.ports.iter().find(|(_, port)| is_taken(port.host)) else {
@@ -52,11 +58,11 @@ impl Scheduler {
         Ok(())
     }
 
-    fn check_references(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+    pub(super) fn check_references(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
         for reference in spec.references() {
-            let name = &reference.dependency.job;
+            let name = reference.job(spec);
             let stored = self.state.job(name).map(|job| &**job.spec()).filter(|other| allowed(other));
-            let Some(other) = Some(spec).filter(|own| own.name == *name).or(stored) else {
+            let Some(other) = Some(spec).filter(|own| own.name == name).or(stored) else {
                 let text =
                     format!("there is no job '{}' that you may manage; apply it first", name.escape_debug());
                 return refuse(&reference, text);
@@ -85,11 +91,11 @@ impl Scheduler {
     }
 
     /// Each restart changes a job's endpoints, so jobs that restart for each other would never come to rest.
-    pub(crate) fn check_restart_cycles(&self, spec: &Spec) -> Result<(), Error> {
+    pub(super) fn check_restart_cycles(&self, spec: &Spec) -> Result<(), Error> {
         // The job through which each job was reached.
         let mut reached_from = BTreeMap::<String, String>::new();
         for reference in spec.references().into_iter().filter(|reference| reference.restarts) {
-            let mut open = VecDeque::from([(reference.dependency.job.clone(), spec.name.clone())]);
+            let mut open = VecDeque::from([(reference.job(spec).to_owned(), spec.name.clone())]);
             while let Some((name, from)) = open.pop_front() {
                 if name == spec.name {
                     let earlier = std::iter::successors(Some(&from), |job| reached_from.get(*job));
@@ -105,7 +111,7 @@ impl Scheduler {
                     continue;
                 };
                 let next = job.spec().references().into_iter().filter(|next| next.restarts);
-                open.extend(next.map(|next| (next.dependency.job, name.clone())));
+                open.extend(next.map(|next| (next.job(job.spec()).to_owned(), name.clone())));
                 reached_from.insert(name, from);
             }
         }
