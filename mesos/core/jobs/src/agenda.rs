@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mesos_task_options::messages::{EDITED_FILES, OWN_INSTANCES};
 use stout::Time;
 
+use crate::header::Goal;
 use crate::job::Job;
+use crate::spec::Kind;
 
 type Names = BTreeSet<String>;
 
@@ -19,6 +22,8 @@ pub(crate) struct Agenda {
     pub(crate) demanding: Names,
     /// The jobs that wait for the list of agents.
     pub(crate) awaiting_agents: Names,
+    /// The system jobs that should run.
+    pub(crate) system_jobs: Names,
 }
 
 /// What the indexes say about one job.
@@ -55,10 +60,19 @@ impl Agenda {
         }
         let roles = job.header.versions_in_use().map(|version| version.spec.role.clone()).collect();
         let referenced: BTreeSet<_> = job.tasks().flat_map(|task| &task.referenced_jobs).collect();
+        let source = |used: &String| match used.as_str() {
+            OWN_INSTANCES | EDITED_FILES => name.to_owned(),
+            other => other.to_owned(),
+        };
         self.replace(
             name,
-            Entry { due: job.due, roles, referenced_jobs: referenced.into_iter().cloned().collect() },
+            Entry { due: job.due, roles, referenced_jobs: referenced.into_iter().map(source).collect() },
         );
+        if job.spec().kind == Kind::System && job.header.goal == Goal::Run {
+            self.system_jobs.insert(name.to_owned());
+        } else {
+            self.system_jobs.remove(name);
+        }
         if job.demand.is_empty() {
             self.demanding.remove(name);
         } else {
@@ -81,6 +95,7 @@ impl Agenda {
         self.by_time.remove(&(Time::default(), name.to_owned()));
         self.demanding.remove(name);
         self.awaiting_agents.remove(name);
+        self.system_jobs.remove(name);
     }
 
     /// Makes a job advance no later than this.
@@ -101,7 +116,7 @@ impl Agenda {
     /// Wakes the jobs to which a new list of agents can matter.
     pub(crate) fn wake_for_agents(&mut self, due: Time) {
         let mut names = std::mem::take(&mut self.awaiting_agents);
-        names.extend(self.demanding.iter().cloned());
+        names.extend(self.demanding.union(&self.system_jobs).cloned());
         for name in names {
             self.wake(&name, due);
         }

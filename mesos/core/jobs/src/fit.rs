@@ -6,7 +6,9 @@ use mesos_api::v1::resource::{DiskInfo, ReservationInfo, disk_info, reservation_
 use mesos_api::v1::{self, Attribute, DomainInfo};
 use mesos_resources::{Ranges, Resource, Resources, Scalar, Value};
 
+use crate::amounts::Amounts;
 use crate::launch::sandbox_mount;
+use crate::room::Room;
 use crate::shortage::Misfit;
 use crate::spec::{EXECUTOR_RESOURCES, Requests, Size, Source, Spec, Volume};
 use crate::task::Task;
@@ -74,11 +76,24 @@ pub(crate) struct Request<'a> {
     /// The volumes that already hold data, and must not be created.
     pub(crate) used: Option<&'a BTreeSet<String>>,
     pub(crate) principal: Option<&'a str>,
+    /// What is kept for this instance.
+    pub(crate) room: Option<&'a Room>,
+    /// The ports that are kept for others.
+    pub(crate) held_ports: Option<&'a BTreeSet<u16>>,
 }
 
 impl<'a> Request<'a> {
     pub(crate) fn new(spec: &'a Spec, index: u32) -> Self {
-        Self { spec, index, serial: 0, preferred_ports: None, used: None, principal: None }
+        Self {
+            spec,
+            index,
+            serial: 0,
+            preferred_ports: None,
+            used: None,
+            principal: None,
+            room: None,
+            held_ports: None,
+        }
     }
 }
 
@@ -114,6 +129,29 @@ impl Available {
 
     pub(crate) fn has_volume_with_prefix(&self, prefix: &str) -> bool {
         self.0.iter().filter_map(|resource| resource.persistence_id()).any(|id| id.starts_with(prefix))
+    }
+
+    /// Returns the divisible scalar resources.
+    pub(crate) fn amounts(&self) -> Amounts {
+        Amounts::by_name(|name| {
+            candidates(&self.0, name).iter().filter_map(Resource::scalar).map(Scalar::as_f64).sum()
+        })
+    }
+
+    pub(crate) fn disk_for_new_volumes(&self, request: &Request<'_>) -> Amounts {
+        let mut megabytes = 0.0;
+        for volume in &request.spec.volumes {
+            let Source::Local { size, .. } = volume.source else { continue };
+            let id = volume.persistence_id(&request.spec.name, request.index);
+            if !self.has_volume(&id) && request.used.is_none_or(|used| !used.contains(&id)) {
+                megabytes += f64::from(size.0);
+            }
+        }
+        Amounts::by_name(|name| if name == "disk" { megabytes } else { 0.0 })
+    }
+
+    pub(crate) fn has_port(&self, number: u16) -> bool {
+        self.0.ports().is_some_and(|ports| ports.contains(number.into()))
     }
 
     /// Removes the resources of one instance.
@@ -229,21 +267,40 @@ impl Claim {
     fn add_ports(&mut self, left: &mut Resources, request: &Request<'_>) -> Result<(), Misfit> {
         let (any, fixed): (Vec<_>, Vec<_>) = request.spec.ports.iter().partition(|(_, port)| port.host == 0);
         for (name, port) in fixed {
-            self.add_port(left, name, port.host, request.serial)?;
+            self.add_port(left, name, port.host, request)?;
         }
         let mut unassigned = Vec::new();
         for (name, _) in any {
             let preferred = request.preferred_ports.and_then(|ports| ports.get(name));
-            if preferred.is_none_or(|number| self.add_port(left, name, *number, request.serial).is_err()) {
+            if preferred.is_none_or(|number| self.add_port(left, name, *number, request).is_err()) {
                 unassigned.push(name);
             }
         }
-        unassigned.into_iter().try_for_each(|name| self.add_port(left, name, 0, request.serial))
+        unassigned.into_iter().try_for_each(|name| self.add_port(left, name, 0, request))
     }
 
-    fn add_port(&mut self, left: &mut Resources, name: &str, number: u16, serial: u64) -> Result<(), Misfit> {
-        let selected =
-            candidates(left, "ports").iter().find_map(|source| select_port(source, number, serial));
+    fn add_port(
+        &mut self,
+        left: &mut Resources,
+        name: &str,
+        number: u16,
+        request: &Request<'_>,
+    ) -> Result<(), Misfit> {
+        let mut sources = candidates(left, "ports");
+        if let Some(held) = request.held_ports.filter(|held| !held.is_empty()) {
+            if held.contains(&number) && sources.iter().any(|source| select_port(source, number, 0).is_some())
+            {
+                return Err(Misfit::Held);
+            }
+            let mut others = left.clone();
+            for port in held {
+                for (_, part) in sources.iter().filter_map(|source| select_port(source, *port, 0)) {
+                    others.remove(&part);
+                }
+            }
+            sources = candidates(&others, "ports");
+        }
+        let selected = sources.iter().find_map(|source| select_port(source, number, request.serial));
         let Some((port, part)) = selected else {
             return Err(if number == 0 { Misfit::NoPort } else { Misfit::Port(number) });
         };

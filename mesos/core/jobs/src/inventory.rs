@@ -14,6 +14,7 @@ use mesos_task_options::features::Feature;
 use stout::Time;
 
 use crate::fit::Attributes;
+use crate::quota::Quotas;
 use crate::scheduler::Effect;
 use crate::shortage::Misfit;
 use crate::spec::Spec;
@@ -103,6 +104,7 @@ pub(crate) struct Inventory {
     absent_agents: BTreeMap<String, AbsentAgent>,
     /// The features of the registered agents, as far as the master knows them. `None` if it does not list features.
     features: Option<BTreeMap<String, Option<BTreeSet<Feature>>>>,
+    pub(crate) quotas: Quotas,
     /// Whether the master's registry was restored a moment ago.
     may_lack_agents: bool,
     /// Whether the operator has decided not to wait for the absent agents.
@@ -129,7 +131,7 @@ impl Inventory {
 
     /// Requests the agents until [`is_settled_since`](Self::is_settled_since) holds for this time.
     pub(crate) fn require_since(&mut self, now: Time) {
-        self.required_since = Some(now);
+        self.required_since = self.required_since.max(Some(now));
     }
 
     /// Returns whether the agents have been read since a time, or cannot be read at the moment.
@@ -182,6 +184,7 @@ impl Inventory {
         }
         self.absent_agents.clear();
         self.features = None;
+        self.quotas = Quotas::default();
         self.may_lack_agents = false;
         if let Some(directory) = directory {
             self.record_directory(directory);
@@ -195,6 +198,7 @@ impl Inventory {
     /// The directory is a response of its own, so an agent may have registered or left in between.
     fn record_directory(&mut self, directory: AgentDirectory) {
         self.may_lack_agents = directory.may_be_incomplete();
+        self.quotas = directory.quota_usage.map(Quotas::from).unwrap_or_default();
         let features = self.features.insert(BTreeMap::new());
         for agent in directory.agents {
             let id = agent.agent_id.value.clone();
@@ -229,6 +233,17 @@ impl Inventory {
             Some(None) if !required.contains(&Feature::TaskOptions) => Ok(()),
             Some(None) | None => Err(Misfit::FeaturesUnknown),
         }
+    }
+
+    /// Returns whether the features of every registered agent are known.
+    pub(crate) fn knows_all_features(&self) -> bool {
+        self.error.is_none() && self.features.as_ref().is_some_and(|all| all.values().all(Option::is_some))
+    }
+
+    /// Returns whether the master has a directory of agents, and it lacks this ID.
+    pub(crate) fn denies_agent(&self, id: &str) -> bool {
+        let is_complete = self.error.is_none() && self.features.is_some() && !self.may_lack_agents;
+        is_complete && !self.agents.contains_key(id) && !self.absent_agents.contains_key(id)
     }
 
     fn add_agent(&mut self, agent: Agent) {
@@ -287,6 +302,17 @@ impl Inventory {
         }
     }
 
+    /// Reads the agents at a time, and then whenever they expire.
+    pub(crate) fn keep_current_from(&self, time: Time, step: &mut Step) {
+        if step.now < time {
+            step.wake_at(time);
+        } else if self.is_current(time, step.now) {
+            self.wake_at_expiry(step);
+        } else {
+            step.needs_agents = true;
+        }
+    }
+
     /// Keeps the agents no older than an interval.
     pub(crate) fn poll(&self, interval: Duration, step: &mut Step) {
         match self.read_at {
@@ -327,6 +353,10 @@ impl Inventory {
 
     pub(crate) fn agent(&self, id: &str) -> Option<&KnownAgent> {
         self.agents.get(id)
+    }
+
+    pub(crate) fn is_active(&self, id: &str) -> bool {
+        self.agent(id).is_some_and(|agent| agent.is_active)
     }
 
     /// Returns an agent's hostname, or its ID if it is not registered.

@@ -1,6 +1,6 @@
 //! The offers of one step. None is held beyond it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use mesos_api::v1::offer::{Operation, operation};
@@ -10,12 +10,18 @@ use mesos_api::v1::{Filters, Offer, OfferId, TaskInfo, Unavailability};
 use mesos_resources::Resources;
 use stout::Time;
 
-use crate::fit::{Attributes, Available, Claim};
+use crate::amounts::Amounts;
+use crate::fit::{Attributes, Available, Claim, Request};
 use crate::launch::Workload;
+use crate::room::Room;
+use crate::shortage::Misfit;
 use crate::step::Step;
+use crate::task::Task;
 
 /// The master offers declined resources earlier if they grow, or if the role is revived.
 const FILTER: Filters = Filters { refuse_seconds: Some(30.0) };
+/// The filter for an offer that an instance has left to another. It outlasts one allocation, which can go to that one.
+const SHORT_FILTER: Filters = Filters { refuse_seconds: Some(2.0) };
 
 /// How long before its maintenance an agent is vacated.
 const MAINTENANCE_LEAD: Duration = Duration::from_mins(10);
@@ -42,6 +48,13 @@ pub(crate) struct Offered {
     pub(crate) has_maintenance: bool,
     pub(crate) attributes: Attributes,
     pub(crate) available: Available,
+    /// The rooms of instances on this agent.
+    held: Amounts,
+    held_ports: BTreeSet<u16>,
+    /// What jobs of a higher rank could use.
+    earmarked: Amounts,
+    /// Whether an instance has left it to another.
+    is_contested: bool,
     ids: Vec<OfferId>,
     operations: Vec<Operation>,
     tasks: Vec<TaskInfo>,
@@ -76,17 +89,31 @@ impl Offers {
         self.to_role(role).count() < self.known_agents
     }
 
+    /// Keeps a room from all other instances, in the offers to every role.
+    pub(crate) fn withhold(&mut self, room: &Room) {
+        let first = self.agents.partition_point(|offered| offered.agent < room.agent);
+        for offered in self.agents[first..].iter_mut().take_while(|offered| offered.agent == room.agent) {
+            offered.held = offered.held + room.amounts;
+            offered.held_ports.extend(&room.ports);
+        }
+    }
+
     pub(crate) fn respond(self, step: &mut Step) {
         let (unused, used): (Vec<_>, Vec<_>) = self.agents.into_iter().partition(Offered::is_unused);
-        if !unused.is_empty() {
-            let offer_ids = unused.into_iter().flat_map(|offered| offered.ids).collect();
-            step.call(Call::decline(Decline { offer_ids, filters: Some(FILTER) }));
+        let (contested, others): (Vec<_>, Vec<_>) =
+            unused.into_iter().partition(|offered| offered.is_contested);
+        for (declined, filter) in [(others, FILTER), (contested, SHORT_FILTER)] {
+            if !declined.is_empty() {
+                let offer_ids = declined.into_iter().flat_map(|offered| offered.ids).collect();
+                step.call(Call::decline(Decline { offer_ids, filters: Some(filter) }));
+            }
         }
-        for Offered { ids, mut operations, tasks, .. } in used {
+        for Offered { ids, mut operations, tasks, is_contested, .. } in used {
             if !tasks.is_empty() {
                 operations.push(Operation::launch(operation::Launch { task_infos: tasks }));
             }
-            step.call(Call::accept(Accept { offer_ids: ids, operations, filters: Some(FILTER) }));
+            let filters = Some(if is_contested { SHORT_FILTER } else { FILTER });
+            step.call(Call::accept(Accept { offer_ids: ids, operations, filters }));
         }
     }
 }
@@ -107,10 +134,65 @@ impl Offered {
             address: offer.url.and_then(|url| url.address.ip).unwrap_or_else(|| offer.hostname.clone()),
             hostname: offer.hostname,
             agent: offer.agent_id.value,
+            held: Amounts::default(),
+            held_ports: BTreeSet::new(),
+            earmarked: Amounts::default(),
+            is_contested: false,
             ids,
             operations: Vec::new(),
             tasks: Vec::new(),
         })
+    }
+
+    /// Removes the resources of one instance, unless they belong to another.
+    pub(crate) fn claim(&mut self, request: &Request<'_>) -> Result<Claim, Misfit> {
+        self.claim_with(request, None, Available::claim)
+    }
+
+    /// Removes what an instance needs in addition to the resources of its task on this agent.
+    pub(crate) fn claim_in_place_of(&mut self, task: &Task, request: &Request<'_>) -> Result<(), Misfit> {
+        self.claim_with(request, Some(task), |available, request| available.claim_in_place_of(task, request))
+    }
+
+    fn claim_with<T>(
+        &mut self,
+        request: &Request<'_>,
+        replaced: Option<&Task>,
+        claim: impl FnOnce(&mut Available, &Request<'_>) -> Result<T, Misfit>,
+    ) -> Result<T, Misfit> {
+        if self.held.is_zero() && self.earmarked.is_zero() && self.held_ports.is_empty() {
+            return claim(&mut self.available, request);
+        }
+        let own = request.room.filter(|room| room.agent == self.agent);
+        let owned = own.map_or(Amounts::default(), |room| room.amounts);
+        let freed = replaced.map_or(Amounts::default(), Amounts::of_task);
+        let needs = Amounts::of_spec(request.spec) + self.available.disk_for_new_volumes(request);
+        let growth = needs.beyond(freed);
+        let free = self.available.amounts();
+        let of_others = self.held.beyond(owned.beyond(freed)) + self.earmarked;
+        let ports = own.map_or_else(|| self.held_ports.clone(), |room| &self.held_ports - &room.ports);
+        let claimed = if !owned.covers(needs) && free.covers(growth) && !(free - of_others).covers(growth) {
+            Err(Misfit::Held)
+        } else {
+            claim(&mut self.available, &Request { held_ports: Some(&ports), ..*request })
+        };
+        self.is_contested |= matches!(claimed, Err(Misfit::Held));
+        claimed
+    }
+
+    /// Earmarks the resources of up to `count` instances, and returns for how many there are enough.
+    pub(crate) fn earmark(&mut self, needs: Amounts, count: u32) -> u32 {
+        let free = self.available.amounts() - self.held;
+        let mut earmarked = 0;
+        while earmarked < count && (free - self.earmarked).covers(needs) {
+            self.earmarked = self.earmarked + needs;
+            earmarked += 1;
+        }
+        earmarked
+    }
+
+    pub(crate) fn earmark_all(&mut self) {
+        self.earmarked = self.available.amounts();
     }
 
     pub(crate) fn create_volumes(&mut self, claim: &Claim) {

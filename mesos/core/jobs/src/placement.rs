@@ -3,10 +3,12 @@
 mod search;
 
 use std::cell::LazyCell;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use stout::Time;
 
+use crate::amounts::Amounts;
 use crate::fit::{Claim, Request};
 use crate::header::Version;
 use crate::instance::{Instance, Key, Wait};
@@ -14,7 +16,10 @@ use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::launch::{self, Definition, Launch};
 use crate::offers::{Offered, Offers};
+use crate::quota::{Charge, Outlook};
+use crate::room::Room;
 use crate::shortage::Misfit;
+use crate::spec::Spec;
 use crate::step::Step;
 use crate::task::{Phase, StoredTask, Task, TaskName};
 pub(crate) use search::Target;
@@ -22,6 +27,9 @@ use search::{Search, Urgency};
 
 /// How long an instance waits for a better agent if only some agents are offered.
 const SPREAD_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// How long an instance waits before the server asks whether a quota is the cause.
+const EXPLANATION_DELAY: Duration = Duration::from_secs(3);
 
 /// How often a pending instance asks for the features of a new agent, and of one that may be upgraded.
 const UNKNOWN_FEATURES_INTERVAL: Duration = Duration::from_secs(1);
@@ -35,6 +43,28 @@ pub(crate) struct Placement<'a> {
     pub(crate) launches: &'a mut u64,
     pub(crate) principal: Option<&'a str>,
     pub(crate) framework_id: Option<&'a str>,
+    /// What the instances of each role have given up, and are about to need again.
+    pub(crate) awaited: BTreeMap<String, Amounts>,
+    /// The launches that the known use of the quotas does not include.
+    pub(crate) charges: &'a mut Vec<Charge>,
+}
+
+impl Placement<'_> {
+    /// Returns why a quota would not allow a new task, once the instances that have freed a part of it have their own.
+    pub(crate) fn quota_obstacle(&self, spec: &Spec, freed: Amounts) -> Option<Misfit> {
+        if self.inventory.quotas.is_empty() {
+            return None;
+        }
+        let mut needs = Amounts::of_spec(spec);
+        let mut outlook = Outlook { freed, ..Outlook::default() };
+        let charged = self.charges.iter().map(|charge| (&charge.role, &charge.amounts));
+        for (role, amounts) in self.awaited.iter().chain(charged) {
+            let is_related = role.split('/').next() == spec.role.split('/').next();
+            let sum = if is_related { &mut needs } else { &mut outlook.taken_by_others };
+            *sum = *sum + *amounts;
+        }
+        self.inventory.quotas.obstacle(&spec.role, needs, outlook)
+    }
 }
 
 /// An instance that waits for an offer.
@@ -45,9 +75,20 @@ struct Pending {
     version: u64,
     since: Time,
     is_healthy: bool,
+    has_room: bool,
 }
 
 impl Job {
+    /// Keeps the use of the quotas known while instances wait, because only that can explain a lack of offers.
+    pub(crate) fn watch_quotas(&self, inventory: &Inventory, step: &mut Step) {
+        if self.demand.is_empty() {
+            return;
+        }
+        if let Some(since) = self.instances.values().filter_map(Instance::pending_since).min() {
+            inventory.keep_current_from(since + EXPLANATION_DELAY, step);
+        }
+    }
+
     /// Launches as many pending instances as possible, and records the remaining demand.
     pub(crate) fn place(&mut self, placement: &mut Placement<'_>, step: &mut Step) {
         self.demand.clear();
@@ -58,47 +99,50 @@ impl Job {
                 Some(Pending {
                     key: *key,
                     since: instance.pending_since()?,
-                    version: self.header.version_of(*key).number,
+                    version: self.version_for(*key, instance).number,
+                    has_room: instance.room.is_some(),
                     is_healthy: instance.is_healthy(),
                 })
             })
             .collect();
-        // An instance that is down comes first, because its task may have been stopped to make room.
-        pending.sort_by_key(|instance| (instance.key.run, instance.version, instance.is_healthy));
+        pending.sort_by_key(|it| (it.key.run, it.version, !it.has_room, it.is_healthy));
         for run in pending.chunk_by(|one, other| (one.key.run, one.version) == (other.key.run, other.version))
         {
             self.place_run(run, placement, step);
         }
         if self.demand.is_empty() {
             self.shortage.clear();
-            // Those that wait for a digest still need their room.
-            self.has_made_room &= self.instances.values().any(|instance| instance.pending_since().is_some());
+            self.earmarked_since.clear();
         }
     }
 
     fn place_run(&mut self, pending: &[Pending], placement: &mut Placement<'_>, step: &mut Step) {
-        let version = self.header.version_of(pending[0].key).clone();
+        let version = self.version_of(pending[0].key).clone();
         if self.awaits_digests(&version) {
-            return;
+            return self.add_demand(&version.spec.role, pending[0].since);
         }
         let mut shortage = std::mem::take(&mut self.shortage);
         let mut search = Search::new(self, &version, placement.offers, placement.inventory, &mut shortage);
         let definition = LazyCell::new(|| Definition::new(version.clone()));
         let spec = &version.spec;
-        for &Pending { key, since, is_healthy, .. } in pending {
+        for &Pending { key, since, has_room, .. } in pending {
             let overdue_at = since + SPREAD_TIMEOUT;
-            // Another job could take the room that was made while the instance waits for a better agent.
-            let is_urgent = self.has_made_room && !is_healthy;
             let urgency =
-                if is_urgent || overdue_at <= step.now { Urgency::Overdue } else { Urgency::MayWait };
+                if has_room || overdue_at <= step.now { Urgency::Overdue } else { Urgency::MayWait };
+            let instance = self.instances.get(&key);
             let request = Request {
                 serial: *placement.launches,
-                preferred_ports: self.instances.get(&key).and_then(Instance::latest_ports),
+                preferred_ports: instance.and_then(Instance::latest_ports),
+                room: instance.and_then(|instance| instance.room.as_deref()),
                 used: self.pin(key.index).map(|pin| &pin.used),
                 principal: placement.principal,
                 ..Request::new(spec, key.index)
             };
-            let target = self.target(key, spec, since, placement, step);
+            let is_awaited = has_room && instance.is_some_and(|instance| !instance.has_running_task());
+            let may_start = is_awaited
+                || placement.awaited.is_empty()
+                || placement.quota_obstacle(spec, Amounts::default()).is_none();
+            let target = if may_start { self.target(key, spec, since, placement, step) } else { None };
             if let Some(Target::AnyExcept(stale)) = &target {
                 for position in stale {
                     shortage.add(&placement.offers.agents[*position].agent, Misfit::ReleasedVolume);
@@ -108,16 +152,23 @@ impl Job {
                 .and_then(|target| search.claim(placement.offers, &request, &target, urgency, &mut shortage));
             if let Some((position, claim)) = claimed {
                 *placement.launches += 1;
+                if !placement.inventory.quotas.is_empty() {
+                    Charge::add(placement.charges, spec, step.now);
+                }
                 let name = TaskName { job: &spec.name, key, serial: *placement.launches, member: None };
                 let offered = &mut placement.offers.agents[position];
                 self.launch(name, &definition, placement.framework_id, offered, claim, step.now);
-                if self.header.lacks_digests(&version) {
+                if self.awaits_digests(&version) {
+                    // The next pass records the demand of the others.
+                    self.add_demand(&spec.role, since);
+                    step.repeat();
                     break;
                 }
             } else {
                 // The later time revives the role, so that the agents that were passed over are offered again.
                 self.add_demand(&spec.role, if overdue_at <= step.now { overdue_at } else { since });
                 step.wake_at(overdue_at);
+                step.wake_at(since + EXPLANATION_DELAY);
             }
         }
         if shortage.any(|misfit| *misfit == Misfit::FeaturesUnknown) {
@@ -164,6 +215,7 @@ impl Job {
             is_group: spec.is_group(),
             resolves_images: self.header.lacks_digests(&definition.version),
             referenced_jobs: definition.referenced_jobs.clone(),
+            is_reserved: claim.shares.task.iter().any(is_reserved_cpus_or_memory),
             phase: Phase::Staging,
             ..StoredTask::default()
         };
@@ -182,10 +234,20 @@ impl Job {
         if spec.has_local_volumes() {
             self.pin_to(key.index, &task.agent, &task.hostname);
         }
+        self.earmarked_since.remove(&task.agent);
         let instance = self.instances.get_or_add(key);
+        if instance.room.is_some() {
+            instance.keep_room(Room::of_task(&task));
+            instance.keep_room(Room::of_spec(spec, &task.agent));
+        }
+        instance.lacks_room = false;
         // Most instances never have a second task, and the default capacity is four.
         instance.edit().tasks.reserve_exact(1);
         instance.edit().tasks.push(task);
         instance.wait = Wait::Nothing;
     }
+}
+
+fn is_reserved_cpus_or_memory(resource: &mesos_api::v1::Resource) -> bool {
+    !resource.reservations.is_empty() && ["cpus", "mem"].contains(&resource.name.as_str())
 }

@@ -1,195 +1,153 @@
-//! Stops an old task before its successor starts, if the two cannot run together.
+//! Keeps the resources that an instance has given up for its next task.
 //!
-//! The instance is then down for a while, so this happens only within `min_healthy`, and only if the successor is
-//! known to fit into the place of the old task.
+//! The master offers freed resources to any role. The server therefore declines them for all its other instances, until
+//! the offer reaches the owner. It cannot keep them from other frameworks.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use stout::Time;
 
-use crate::fit::{Available, Request};
-use crate::instance::Key;
-use crate::job::Job;
-use crate::placement::Placement;
-use crate::shortage::Misfit;
-use crate::spec::{Kind, Spec};
+use crate::amounts::Amounts;
+use crate::instance::{Instance, Key, Outcome};
+use crate::inventory::Inventory;
+use crate::job::{Job, Standing};
+use crate::spec::Spec;
 use crate::step::Step;
-use crate::task::Task;
+use crate::task::{Phase, Task};
 
-/// How long a successor waits for spare resources before the old task makes room for it.
-const SURGE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The master frees the resources of a task that ends at once before it reports that end.
+const START_TIME: Duration = Duration::from_secs(2);
+/// How long room is kept for an instance that can run elsewhere, or does not fit into it.
+const VACANCY_MAX: Duration = Duration::from_mins(10);
+/// How long an instance without a task has a claim to its role's quota, and keeps a room that the quota denies it.
+const QUOTA_VACANCY_MAX: Duration = Duration::from_mins(2);
 
-/// The maximum age of the report that an agent without offers accepts tasks.
-const AGENT_REPORT_AGE_MAX: Duration = Duration::from_secs(5);
-
-/// Whether stopping an old task lets its successor start.
-#[derive(Debug)]
-enum Prospect {
-    Helps,
-    DoesNotHelp(Misfit),
-    /// The agent is not offered, and may be full or closed to new tasks.
-    NeedsInventory,
-    /// Only an offer of the agent can show it.
-    NeedsOffer,
+/// The share of an agent that belongs to an instance, whether a task uses it or not.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Room {
+    pub(crate) agent: String,
+    pub(crate) amounts: Amounts,
+    pub(crate) ports: BTreeSet<u16>,
+    /// Since when this leader has seen it without a task.
+    #[serde(skip)]
+    vacant_since: Option<Time>,
 }
 
-/// An old task whose instance waits for an offer.
-struct Blocker {
-    key: Key,
-    task: Task,
-    pending_since: Time,
+/// The part of a room that may be in an offer.
+#[derive(Debug)]
+pub(crate) struct HeldRoom {
+    pub(crate) room: Room,
+    /// The role of its instance, if that is about to need the quota that it has freed.
+    pub(crate) awaiting_role: Option<String>,
+}
+
+impl Room {
+    pub(crate) fn of_task(task: &Task) -> Self {
+        let ports = task.ports.values().copied().collect();
+        Self { agent: task.agent.clone(), amounts: Amounts::of_task(task), ports, vacant_since: None }
+    }
+
+    pub(crate) fn of_spec(spec: &Spec, agent: &str) -> Self {
+        let ports = spec.ports.values().map(|port| port.host).filter(|number| *number != 0).collect();
+        Self { agent: agent.to_owned(), amounts: Amounts::of_spec(spec), ports, vacant_since: None }
+    }
+
+    fn without(&self, task: &Task) -> Self {
+        let used = Self::of_task(task);
+        Self { amounts: self.amounts.beyond(used.amounts), ports: &self.ports - &used.ports, ..used }
+    }
+
+    pub(crate) fn note_vacancy(&mut self, is_vacant: bool, now: Time) {
+        self.vacant_since = is_vacant.then(|| self.vacant_since.unwrap_or(now));
+    }
+
+    fn is_empty(&self) -> bool {
+        self.amounts.is_zero() && self.ports.is_empty()
+    }
+}
+
+impl Instance {
+    /// Adds to its room on the same agent, and otherwise replaces it.
+    pub(crate) fn keep_room(&mut self, mut room: Room) {
+        if let Some(old) = self.room.as_ref().filter(|old| old.agent == room.agent) {
+            room.amounts = room.amounts.max(old.amounts);
+            room.ports.extend(&old.ports);
+        }
+        self.edit().room = Some(Box::new(room));
+    }
 }
 
 impl Job {
-    /// Keeps other instances from the free resources that the successors of stopping tasks need.
-    pub(crate) fn hold_room(&self, placement: &mut Placement<'_>, now: Time) {
-        if self.has_made_room && !placement.offers.is_empty() {
-            for blocker in self.blockers().iter().filter(|blocker| blocker.task.is_stopping()) {
-                self.prospect(blocker, placement, now);
-            }
-        }
-    }
-
-    pub(crate) fn make_room(&mut self, placement: &mut Placement<'_>, step: &mut Step) {
-        // Without a master there are no offers, which is no reason to stop a task.
-        if !self.is_service() || !step.is_subscribed || step.is_holding || self.demand.is_empty() {
+    /// Keeps the room of a task that ends although the server has not stopped it, if the instance depends on that room:
+    /// it cannot move, or a rollback may follow.
+    pub(crate) fn keep_room_of_lost_task(&mut self, key: Key, task: &Task, has_ended: bool) {
+        let is_in_rollout =
+            self.is_service() && self.header.rollout.state.is_active() && task.is_healthy() && has_ended;
+        if task.is_stopping() || task.is_evicted || !self.spec().is_bound_to_agents() && !is_in_rollout {
             return;
         }
-        if self.awaits_digests(&self.header.current) {
+        let Some(instance) = self.instances.get_mut(&key) else { return };
+        if instance.running_tasks().any(|other| other.id != task.id) {
             return;
         }
-        let spec = Arc::clone(self.spec());
-        let serving = self.wanted_instances().filter(|instance| instance.is_serving()).count() as u32;
-        let mut spare = serving.saturating_sub(spec.min_healthy(self.count()));
-        let last_recovery = self.tasks().filter(|task| task.is_healthy()).map(|task| task.since).max();
-        for blocker in self.blockers().into_iter().filter(|blocker| !blocker.task.is_stopping()) {
-            let is_exclusive = self.has_exclusive_task(blocker.key, &spec);
-            let deadline = blocker.pending_since + if is_exclusive { Duration::ZERO } else { SURGE_TIMEOUT };
-            step.wake_at(deadline);
-            if step.now < deadline || spare == 0 {
-                continue;
-            }
-            // Ask for all offers again when the wait ends, and whenever another instance has become spare.
-            self.add_demand(&spec.role, deadline.max(last_recovery.unwrap_or(deadline)));
-            match self.prospect(&blocker, placement, step.now) {
-                Prospect::Helps => {
-                    spare -= 1;
-                    self.stop_blocker(&blocker, step);
-                }
-                Prospect::DoesNotHelp(misfit) => {
-                    self.shortage.add(&blocker.task.agent, misfit);
-                    placement.inventory.wake_at_expiry(step);
-                }
-                Prospect::NeedsInventory => step.needs_agents = true,
-                Prospect::NeedsOffer => {}
-            }
+        instance.keep_room(Room::of_task(task));
+        if let Some(spec) = self.header.spec_of(task.revision) {
+            // Its init steps need more.
+            instance.keep_room(Room::of_spec(spec, &task.agent));
         }
     }
 
-    /// Returns the old tasks that are stopping, or could be stopped.
-    fn blockers(&self) -> Vec<Blocker> {
-        let mut blockers = Vec::new();
-        for (key, instance) in self.instances.iter() {
-            let Some(pending_since) = instance.pending_since() else { continue };
-            if self.volume_conflict(key.index, self.spec()).is_some() {
-                continue;
-            }
-            // The agent of an evicted task takes no new one.
-            if let [task] = &instance.tasks[..]
-                && !task.is_evicted
-                && (task.is_serving() || task.is_stopping())
-            {
-                blockers.push(Blocker { key: *key, task: task.clone(), pending_since });
+    /// Gives up the rooms that are no longer needed, and returns what must be kept from other instances.
+    pub(crate) fn review_rooms(&mut self, inventory: &Inventory, step: &mut Step) -> Vec<HeldRoom> {
+        let owners = self.instances.iter().filter(|(_, instance)| instance.room.is_some());
+        let mut held = Vec::new();
+        for key in owners.map(|(key, _)| *key).collect::<Vec<_>>() {
+            let Some(instance) = self.instances.get_mut(&key) else { continue };
+            instance.note_vacancy(step.now);
+            match self.held_room(key, inventory, step) {
+                Some(room) => held.push(room),
+                None => self.instances.get_or_add(key).edit().room = None,
             }
         }
-        blockers
+        held
     }
 
-    fn stop_blocker(&mut self, blocker: &Blocker, step: &mut Step) {
-        let Some(instance) = self.instances.get_mut(&blocker.key) else { return };
-        instance.stop(|_| true, step);
-        self.has_made_room = true;
-        step.log(format!("stopping task {} to make room for its successor", blocker.task.id));
-        // The next pass sets the timer of its drain.
-        step.repeat();
-    }
-
-    /// Decides whether the successor fits, and if so takes what it needs in addition from the agent's offer.
-    fn prospect(&self, blocker: &Blocker, placement: &mut Placement<'_>, now: Time) -> Prospect {
-        let Blocker { key, task, .. } = blocker;
-        let spec = self.spec();
-        if self.launch_failures.count(&task.agent) > 0 {
-            return Prospect::DoesNotHelp(Misfit::LaunchesFail);
-        }
-        if !placement.inventory.knows_features(spec, blocker.pending_since, now) {
-            return Prospect::NeedsInventory;
-        }
-        if let Err(misfit) = placement.inventory.check_features(&task.agent, &spec.required_features()) {
-            return Prospect::DoesNotHelp(misfit);
-        }
-        if let Some(limit) = spec.placement.max_per_agent
-            && self.tasks().filter(|other| other.agent == task.agent && !other.is_stopping()).count()
-                > limit as usize
+    fn held_room(&self, key: Key, inventory: &Inventory, step: &mut Step) -> Option<HeldRoom> {
+        let instance = self.instances.get(&key)?;
+        let room = instance.room.as_deref()?;
+        let spec = &self.version_for(key, instance).spec;
+        let home = instance.agent.as_ref().or(instance.pin.as_ref().map(|pin| &pin.agent));
+        let has_moved = spec.is_bound_to_agents() && home.is_some_and(|agent| *agent != room.agent);
+        if has_moved
+            || instance.outcome == Some(Outcome::Failed)
+            || self.extent().standing(key, instance) == Standing::Surplus
         {
-            return Prospect::DoesNotHelp(Misfit::AgentLimit);
+            return None;
         }
-        let request =
-            Request { used: self.pin(key.index).map(|pin| &pin.used), ..Request::new(spec, key.index) };
-        let Some(position) = placement.offers.position(&task.agent, &spec.role) else {
-            return self.prospect_without_offer(blocker, &request, placement, now);
-        };
-        let offered = &mut placement.offers.agents[position];
-        if offered.has_maintenance && !spec.is_stateful() && spec.kind != Kind::System {
-            return Prospect::DoesNotHelp(Misfit::Maintenance);
+        if let Some(task) = instance.running_tasks().next_back() {
+            let started_at = task.since + START_TIME;
+            step.wake_at(started_at);
+            let has_started =
+                matches!(task.phase, Phase::Starting | Phase::Healthy) && started_at <= step.now;
+            let unused =
+                if has_started && task.agent == room.agent { room.without(task) } else { room.clone() };
+            // A rollback may need more than the present task has.
+            let is_needed =
+                self.header.rollout.state.is_active() && !unused.is_empty() && task.agent == room.agent;
+            return (!has_started || !task.is_healthy() || is_needed)
+                .then_some(HeldRoom { room: unused, awaiting_role: None });
         }
-        match offered.attributes.group(spec).and_then(|_| offered.available.claim_in_place_of(task, &request))
-        {
-            Ok(()) => Prospect::Helps,
-            Err(misfit) => Prospect::DoesNotHelp(misfit),
+        let vacant_since = room.vacant_since.unwrap_or(step.now);
+        let is_permanent = spec.is_bound_to_agents() && room.amounts.covers(Amounts::of_spec(spec));
+        step.wake_at(vacant_since + QUOTA_VACANCY_MAX);
+        step.wake_at(vacant_since + VACANCY_MAX);
+        let awaiting_role = (step.now < vacant_since + QUOTA_VACANCY_MAX).then(|| spec.role.clone());
+        if awaiting_role.is_none() && self.quota_cause(spec, inventory).is_some() {
+            return None;
         }
+        (is_permanent || step.now < vacant_since + VACANCY_MAX)
+            .then(|| HeldRoom { room: room.clone(), awaiting_role })
     }
-
-    /// A full agent is never offered, so the successor must fit into the resources of the old task alone.
-    fn prospect_without_offer(
-        &self,
-        blocker: &Blocker,
-        request: &Request<'_>,
-        placement: &Placement<'_>,
-        now: Time,
-    ) -> Prospect {
-        let Blocker { task, pending_since, .. } = blocker;
-        let spec = request.spec;
-        let old_spec = self.header.spec_of(task.revision);
-        if old_spec.is_some_and(|old| old.role != spec.role) {
-            return Prospect::NeedsOffer;
-        }
-        if let Err(misfit) = Available::default().claim_in_place_of(task, request) {
-            return if self.shortage.on(&task.agent).is_none() {
-                Prospect::DoesNotHelp(misfit)
-            } else {
-                Prospect::NeedsOffer
-            };
-        }
-        let inventory = placement.inventory;
-        if inventory.is_unsupported() {
-            let has_same_placement = old_spec.is_some_and(|old| has_same_attributes(old, spec));
-            return if has_same_placement { Prospect::Helps } else { Prospect::NeedsOffer };
-        }
-        if !inventory.is_current(*pending_since, now) {
-            return Prospect::NeedsInventory;
-        }
-        let Some(agent) = inventory.agent(&task.agent).filter(|agent| agent.is_active) else {
-            return Prospect::DoesNotHelp(Misfit::Inactive);
-        };
-        match agent.attributes.group(spec) {
-            Err(misfit) => Prospect::DoesNotHelp(misfit),
-            Ok(_) if inventory.is_older_than(AGENT_REPORT_AGE_MAX, now) => Prospect::NeedsInventory,
-            Ok(_) => Prospect::Helps,
-        }
-    }
-}
-
-fn has_same_attributes(one: &Spec, other: &Spec) -> bool {
-    one.placement.attributes == other.placement.attributes && one.placement.spread == other.placement.spread
 }

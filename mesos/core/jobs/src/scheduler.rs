@@ -14,6 +14,7 @@ use stout::Time;
 
 use crate::adoption::Found;
 use crate::agenda::Agenda;
+use crate::amounts::Amounts;
 use crate::awaited::{Awaited, Hold};
 use crate::change::Change;
 use crate::discovery::Discovery;
@@ -22,10 +23,11 @@ use crate::files::Encoded;
 use crate::inventory::{ClusterView, Inventory, InventoryError, Scope};
 use crate::job::Job;
 use crate::offers::{Offers, is_imminent};
-use crate::placement::Placement;
 use crate::purged::Purged;
+use crate::quota::Charge;
 use crate::reconciliation::Reconciliation;
 use crate::recovery::Verification;
+use crate::room::HeldRoom;
 use crate::state::{Entry, Record, State};
 use crate::step::Step;
 use crate::stranded::Stranded;
@@ -138,6 +140,16 @@ pub struct Scheduler {
     pub(crate) unclaimed: BTreeMap<String, BTreeMap<u64, Found>>,
     /// The endpoints that have been sent to executors and are still current, by job.
     pub(crate) encoded_endpoints: BTreeMap<String, Encoded>,
+    /// What each job keeps from the others.
+    pub(crate) held_rooms: BTreeMap<String, Vec<HeldRoom>>,
+    /// What the instances of each role have given up, and are about to need again.
+    pub(crate) awaited_quota: BTreeMap<String, Amounts>,
+    /// The launches since the inventory was read.
+    pub(crate) quota_charges: Vec<Charge>,
+    /// The roles whose offers may have been declined for lack of an inventory.
+    pub(crate) roles_awaiting_agents: BTreeSet<String>,
+    /// When each agent was first offered that the inventory does not list as active.
+    pub(crate) unlisted_since: BTreeMap<String, Time>,
     /// Whether DNS records have changed that no entry shows.
     pub(crate) must_publish_all: bool,
     /// Collects the effects of events until the next step.
@@ -202,6 +214,11 @@ impl Scheduler {
             reconciliation: Reconciliation::default(),
             unclaimed: BTreeMap::new(),
             encoded_endpoints: BTreeMap::new(),
+            held_rooms: BTreeMap::new(),
+            awaited_quota: BTreeMap::new(),
+            quota_charges: Vec::new(),
+            roles_awaiting_agents: BTreeSet::new(),
+            unlisted_since: BTreeMap::new(),
             must_publish_all: false,
             step: Step::default(),
             offers: Vec::new(),
@@ -275,8 +292,9 @@ impl Scheduler {
         let mut verdict = Verdict::Unknown;
         if let Some(job) = self.state.jobs.get_mut(name.job) {
             job.record_digest(name, status, now);
-            if name.member.is_none() {
-                verdict = job.update(name.key, status, now);
+            match name.member {
+                None => verdict = job.update(name.key, status, now),
+                Some(sidecar) => job.update_sidecar(name, sidecar, status, now),
             }
             self.agenda.wake(name.job, job.due);
         }
@@ -373,52 +391,6 @@ impl Scheduler {
         self.offers.clear();
         self.offered_agents.extend(offers.iter().map(|offer| offer.agent_id.clone()));
         Offers::new(offers, self.offered_agents.len(), step.now)
-    }
-
-    /// Returns the names of the jobs that it has advanced.
-    fn advance_jobs(&mut self, offers: &mut Offers, entry: &mut Entry, step: &mut Step) -> Vec<String> {
-        let mut names = self.agenda.due_by(step.now);
-        if !offers.is_empty() {
-            names.extend(self.agenda.demanding.iter().cloned());
-        }
-        let mut names = Vec::from_iter(names);
-        // A job that has stopped a task to make room comes first, or another could take that room.
-        names.sort_by_cached_key(|name| self.state.jobs.get(name).is_none_or(|job| !job.has_made_room));
-        let hold = self.hold();
-        let mut placement = Placement {
-            offers,
-            inventory: &self.inventory,
-            launches: &mut self.state.identity.launches,
-            principal: self.framework.principal.as_deref(),
-            framework_id: self.state.identity.framework_id.as_deref(),
-        };
-        let earliest = step.due;
-        let mut needs_agents = false;
-        for name in &names {
-            let Some(job) = self.state.jobs.get_mut(name) else { continue };
-            step.due = Time::MAX;
-            step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);
-            step.needs_agents = !job.complete_addresses(placement.inventory);
-            job.advance(placement.inventory, step);
-            if !step.is_holding {
-                job.record_found_volumes(placement.inventory, step.now);
-            }
-            job.hold_room(&mut placement, step.now);
-            job.place(&mut placement, step);
-            job.make_room(&mut placement, step);
-            job.due = step.due;
-            entry.add_changes(name, job);
-            self.agenda.record(name, job);
-            if step.needs_agents {
-                self.agenda.awaiting_agents.insert(name.clone());
-                needs_agents = true;
-            }
-        }
-        step.due = earliest;
-        if needs_agents {
-            self.inventory.want(Scope::Agents);
-        }
-        names
     }
 
     fn announce_demand(&mut self, step: &mut Step) {

@@ -26,6 +26,12 @@ pub(crate) enum Misfit {
     AgentLimit,
     #[error("not enough {0}")]
     Resource(&'static str),
+    #[error("the free resources are kept for another instance")]
+    Held,
+    #[error("the role's quota limit allows no more {0}")]
+    QuotaLimit(&'static str),
+    #[error("the quota guarantees of other roles hold back the free {0}")]
+    QuotaHeadroom(&'static str),
     #[error("no free port")]
     NoPort,
     #[error("port {0} is not available")]
@@ -36,6 +42,17 @@ pub(crate) enum Misfit {
     VolumeTooSmall(String),
     #[error("the released volume still exists")]
     ReleasedVolume,
+}
+
+impl Misfit {
+    pub(crate) fn is_quota(&self) -> bool {
+        matches!(self, Self::QuotaLimit(_) | Self::QuotaHeadroom(_))
+    }
+
+    /// Returns whether the end of another job's task could remove it.
+    pub(crate) fn is_lack_of_room(&self) -> bool {
+        matches!(self, Self::Resource(_) | Self::Held | Self::NoPort | Self::Port(_))
+    }
 }
 
 /// The latest misfit on each agent.
@@ -73,8 +90,12 @@ impl Shortage {
 
     /// Returns each reason with its number of agents.
     pub(crate) fn describe(&self) -> Option<String> {
+        self.describe_those(|_| true)
+    }
+
+    pub(crate) fn describe_those(&self, is_selected: impl Fn(&Misfit) -> bool) -> Option<String> {
         let mut counts = BTreeMap::<String, usize>::new();
-        for misfit in self.0.values() {
+        for misfit in self.0.values().filter(|misfit| is_selected(misfit)) {
             *counts.entry(misfit.to_string()).or_default() += 1;
         }
         let reasons: Vec<_> = counts

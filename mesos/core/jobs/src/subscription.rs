@@ -159,9 +159,10 @@ impl Subscription {
         }
     }
 
-    /// Makes the next announcement revive every role that has demand.
-    pub(crate) fn revive_again(&mut self) {
-        self.announced.retain(|_, announcement| *announcement == Announcement::Suppressed);
+    /// Makes the next announcement revive the selected roles, if they have demand.
+    pub(crate) fn revive_again(&mut self, is_selected: impl Fn(&str) -> bool) {
+        self.announced
+            .retain(|role, announcement| *announcement == Announcement::Suppressed || !is_selected(role));
     }
 
     /// Suppresses idle roles, and revives those with new demand, which also clears their filters.

@@ -191,11 +191,15 @@ impl Job {
     }
 
     /// Returns whether a task of the instance must end before the next one starts: it has a volume that the next one
-    /// needs, or it is a system job's.
+    /// needs, it is a system job's, or the job says so.
     pub(crate) fn has_exclusive_task(&self, key: Key, spec: &Spec) -> bool {
         let wanted = spec.volume_ids(key.index);
         let mut tasks = self.instances.get(&key).into_iter().flat_map(|instance| &instance.tasks);
-        tasks.any(|task| spec.kind == Kind::System || task.volumes.iter().any(|id| wanted.contains(id)))
+        tasks.any(|task| {
+            spec.kind == Kind::System
+                || self.must_run_alone(task, spec)
+                || task.volumes.iter().any(|id| wanted.contains(id))
+        })
     }
 
     fn offer_of_pin(&self, offers: &Offers, spec: &Spec, index: u32, pin: &Pin) -> Option<usize> {

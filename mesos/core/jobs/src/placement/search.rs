@@ -130,8 +130,29 @@ impl Search {
             .min_by_key(|(index, candidate)| (candidate.failures, self.groups[*index].current, *candidate))
     }
 
-    /// Claims resources on the best agent that has them, and returns its position.
+    /// Claims resources in the instance's own room, or else on the best agent that has them. Returns its position.
     pub(super) fn claim(
+        &mut self,
+        offers: &mut Offers,
+        request: &Request<'_>,
+        target: &Target,
+        urgency: Urgency,
+        shortage: &mut Shortage,
+    ) -> Option<(usize, Claim)> {
+        if let (Some(room), Target::AnyExcept(stale)) = (request.room, target)
+            && let Some(position) = offers.position(&room.agent, &request.spec.role)
+            && !stale.contains(&position)
+            && !self.in_maintenance.contains(&position)
+            && self.by_position.get(&position).is_some_and(|(_, candidate)| candidate.failures == 0)
+            && let Some(claimed) =
+                self.claim_best(offers, request, &Target::Required(position), urgency, shortage)
+        {
+            return Some(claimed);
+        }
+        self.claim_best(offers, request, target, urgency, shortage)
+    }
+
+    fn claim_best(
         &mut self,
         offers: &mut Offers,
         request: &Request<'_>,
@@ -149,7 +170,7 @@ impl Search {
             let offered = &mut offers.agents[candidate.position];
             let claimed = match request.spec.placement.max_per_agent {
                 Some(limit) if candidate.total >= limit => Err(Misfit::AgentLimit),
-                _ => offered.available.claim(request),
+                _ => offered.claim(request),
             };
             let group = &mut self.groups[index];
             match claimed {
@@ -170,7 +191,6 @@ impl Search {
                 Err(misfit) => {
                     shortage.add(&offered.agent, misfit);
                     group.candidates.remove(&candidate);
-                    self.by_position.remove(&candidate.position);
                 }
             }
         }
