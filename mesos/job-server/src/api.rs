@@ -61,6 +61,9 @@ impl Process for Api {
         let help = "Lists healthy endpoints. Query parameters: job, port, format=prometheus.";
         let endpoints = get_json("EndpointList").query(&["job", "port", "format"]);
         self.add(cx, endpoints, "v1/endpoints", help, Self::endpoints);
+        let help =
+            "Returns the services that a drain would interrupt. Query parameter: agents, as a list of IDs.";
+        self.add(cx, get_json("DrainVerdict").required_query(&["agents"]), "v1/drain", help, Self::drain);
         let help = "Returns the changes of the DNS records, for agents. It waits up to 20 seconds for one.";
         self.add(cx, get_json("DiscoveryUpdate").query(&["after"]), FEED_ROUTE, help, Self::discovery);
         let with_file = POST.accepts("application/toml", "JobFile").query(&["change_volumes"]);
@@ -201,6 +204,20 @@ impl Api {
             }
             Some(_) => Err(error(ErrorCode::InvalidRequest, "the only format is 'prometheus'")),
         }
+    }
+
+    async fn drain(self, request: Request) -> Outcome {
+        let listed = request.query.get("agents").unwrap_or_default().split(',');
+        let agents: Vec<_> = listed.map(|id| id.trim().to_owned()).collect();
+        if agents.iter().any(String::is_empty) {
+            return Err(error(
+                ErrorCode::InvalidRequest,
+                "agents: expected the IDs of agents, separated by commas",
+            ));
+        }
+        let verdict = self
+            .read(&request, VIEW, move |jobs, visible, now| Ok(jobs.drain_verdict(&agents, visible, now)));
+        respond(&request, verdict.await?)
     }
 
     async fn plan(self, request: Request) -> Outcome {

@@ -11,7 +11,7 @@ use mesos_daemon::requests;
 use mesos_daemon::security::secrets::RESOLVE_ROUTE;
 
 use crate::access::{READONLY, READWRITE, SCHEDULER};
-use crate::endpoints::{changes, connectivity, job_servers};
+use crate::endpoints::{changes, connectivity, drain_verdict, job_servers};
 use crate::extension::{explanation, secrets};
 use crate::gate::Rejection;
 use crate::process::MasterProcess;
@@ -73,6 +73,14 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         &[get_json("JobServers")],
         "Returns the job servers as JSON.",
         job_servers::list,
+    );
+    add(
+        cx,
+        READONLY,
+        &["drain-verdict"],
+        &[get_json("DrainVerdicts").required_query(&["agent"])],
+        "Returns the services that a drain of an agent would interrupt, according to the job servers.",
+        drain_verdict::endpoint,
     );
     add(
         cx,

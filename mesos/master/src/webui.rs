@@ -91,7 +91,7 @@ pub(crate) fn agent_url(node: &Node, pid: &str) -> String {
 
 /// Returns the headers that identify the client to an agent. Under the secure profile, the master's certificate
 /// vouches for the principal, so the agent never sees a password.
-fn identity_headers(request: &Request, is_secure: bool) -> HeaderMap {
+pub(crate) fn identity_headers(request: &Request, is_secure: bool) -> HeaderMap {
     let principal =
         request.principal.as_ref().filter(|_| is_secure).and_then(|it| it.value.as_ref()?.parse().ok());
     let delegated = principal.map(|name| (header::HeaderName::from_static(mesos_auth::ON_BEHALF_OF), name));

@@ -62,3 +62,26 @@ fn operator_scales_kills_restarts_rolls_back_and_stops() {
     shows(&browser, "stopped");
     assert_eq!(browser.console_errors(), [""; 0]);
 }
+
+#[test]
+fn drain_dialog_shows_the_verdict_and_needs_force() {
+    let Some(browser) = Browser::start() else { return };
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[super::SERVICE, "update.min_healthy = 1"]);
+    shell.output("job apply web.toml");
+    let agent = super::running(&shell, "web", "agent_id").remove(0);
+    browser.open(&format!("http://{}/#/agents/{agent}", cluster.master()));
+    shows(&browser, "Drain…");
+    browser.run(
+        "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Drain…').click()",
+    );
+    browser.until(
+        "return document.querySelector('dialog')?.innerText.includes('its min_healthy is 1') ?? false",
+    );
+    browser.until("return !document.querySelector('dialog form').checkValidity()");
+    browser.save_screenshot("drain");
+    browser.run("document.querySelector('dialog [name=force]').click(); document.querySelector('dialog [type=submit]').click()");
+    browser.until("return !document.querySelector('dialog')");
+    crate::harness::until("the drain", || super::running(&shell, "web", "task_id").is_empty().then_some(()));
+}

@@ -82,6 +82,7 @@ def use_jobs(jobs):
         time.sleep(0.1)
     jobs.call("get", "/jobs/v1/endpoints", format="prometheus")
     jobs.call("get", "/jobs/v1/discovery")
+    jobs.call("get", "/jobs/v1/drain", agents="a,b")
     jobs.call("get", "/jobs/v1/jobs/{name}/runs/{run}", name="once", run=1)
     jobs.call("post", "/jobs/v1/jobs/{name}/{action}", {"count": 1}, name="web", action="scale")
     jobs.call("post", "/jobs/v1/backup")
@@ -118,6 +119,7 @@ def use_master(master, agent, agent_id):
     master.call("post", "/quota", {"role": "db", "guarantee": [disk]})
     master.call("put", "/weights", [{"role": "db", "weight": 2}])
     master.call("get", "/roles/explain", role="db")
+    assert master.call("get", "/drain-verdict", agent=agent_id)["unchecked"] == []
     disk["reservations"] = [{"type": "DYNAMIC", "role": "other"}]
     volume = {**disk, "disk": {"persistence": {"id": "v"}, "volume": {"container_path": "v", "mode": "RW"}}}
     for path, field, resource in [

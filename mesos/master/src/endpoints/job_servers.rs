@@ -43,12 +43,12 @@ pub(crate) async fn sources(master: Pid<MasterProcess>, request: Request) -> Res
     Ok(Response::json(json!(Sources { sources: sources.collect() }).to_string()))
 }
 
-fn is_job_server(info: &FrameworkInfo, known: Option<&[String]>) -> bool {
+pub(super) fn is_job_server(info: &FrameworkInfo, known: Option<&[String]>) -> bool {
     info.labels.iter().flat_map(|it| &it.labels).any(|label| label.key == LABEL)
         && known.is_none_or(|known| info.principal.as_ref().is_some_and(|it| known.contains(it)))
 }
 
-fn principals(identity: &Identity) -> Option<Vec<String>> {
+pub(super) fn principals(identity: &Identity) -> Option<Vec<String>> {
     match &identity.flags.job_server_principals {
         Some(list) => Some(list.split(',').map(|principal| principal.trim().to_owned()).collect()),
         None => identity.security.as_ref()?.job_servers(),

@@ -8,30 +8,25 @@ use mesos_api::v1::AgentId;
 use mesos_api::v1::master::Call;
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceState, InstanceStatus, Status, Summary};
+use mesos_jobs::view::{DrainVerdict, InstanceStatus, Interruption, Status};
 use mesos_jobs::{FRAMEWORK_LABEL, Rollout};
 use serde_json::json;
 
 use super::client::{Client, NoJob};
-use crate::api::Api;
+use crate::api::{Api, NotFound};
 use crate::args::Master;
 use crate::args::job::Addresses;
 use crate::output::{note, plain};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The longest list of agents that is sent in a URL.
+const QUERY_BYTES_MAX: usize = 8000;
 
 /// The jobs that have tasks on the agents of a drain.
 pub(crate) struct Affected {
     client: Client,
     agents: Vec<String>,
     jobs: Vec<Status>,
-}
-
-/// A service that a drain would interrupt.
-pub(crate) struct Shortfall {
-    pub(crate) text: String,
-    /// Whether it would go below a `min_healthy` that its file sets.
-    pub(crate) is_explicit: bool,
 }
 
 impl Affected {
@@ -82,37 +77,17 @@ impl Affected {
     }
 
     /// Returns the services that killing the agents' tasks now would interrupt.
-    pub(crate) fn shortfalls(&self) -> Vec<Shortfall> {
-        self.jobs.iter().filter_map(|job| self.shortfall(job)).collect()
-    }
-
-    /// Returns those of the shortfalls that a migration cannot prevent.
-    pub(crate) fn shortfalls_of_pinned_jobs(&self) -> Vec<Shortfall> {
-        self.jobs.iter().filter(|job| job.spec.is_stateful()).filter_map(|job| self.shortfall(job)).collect()
-    }
-
-    fn shortfall(&self, job: &Status) -> Option<Shortfall> {
-        let healthy = || job.instances.iter().filter(|row| row.state == InstanceState::Running);
-        let left: BTreeSet<_> = healthy().filter(|row| !self.is_drained(row)).map(|row| row.index).collect();
-        let minimum = job.spec.min_healthy(job.spec.count).min(job.summary.count);
-        let loses_task = healthy().any(|row| self.is_drained(row));
-        if job.spec.kind != Kind::Service || !loses_task {
-            return None;
+    pub(crate) async fn interruptions(&self) -> Result<Vec<Interruption>> {
+        let path = format!("drain?agents={}", encode(&self.agents.join(",")));
+        if path.len() <= QUERY_BYTES_MAX {
+            match self.client.get::<DrainVerdict>(&path).await {
+                Ok(verdict) => return Ok(verdict.interruptions),
+                // A server before release 0.1.3 gives no verdict.
+                Err(error) if error.is::<NotFound>() => {}
+                Err(error) => return Err(error),
+            }
         }
-        let Summary { name, count, .. } = &job.summary;
-        let is_below_minimum = left.len() < minimum as usize;
-        let is_explicit = is_below_minimum && job.spec.update.min_healthy.is_some();
-        let consequence = if is_explicit {
-            format!(", but its min_healthy is {minimum}")
-        } else if job.spec.is_stateful() {
-            " until the agent of its volume is reactivated".to_owned()
-        } else if is_below_minimum || left.is_empty() {
-            "; --migrate moves its tasks first".to_owned()
-        } else {
-            return None;
-        };
-        let text = format!("job {name} would have {} of {count} instances healthy{consequence}", left.len());
-        Some(Shortfall { text: plain(&text), is_explicit })
+        Ok(self.jobs.iter().filter_map(|job| job.interruption(&self.agents)).collect())
     }
 
     /// Moves the services without volumes off the agents, which must be deactivated, and waits for their batch tasks.

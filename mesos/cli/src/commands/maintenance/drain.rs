@@ -9,15 +9,16 @@ use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{DeactivateAgent, DrainAgent, ReactivateAgent};
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, DrainState, DurationInfo};
+use mesos_jobs::view::Interruption;
 
 use super::nanoseconds;
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
 use crate::commands::agent_name::{agents, find};
-use crate::commands::job::{Affected, Shortfall};
+use crate::commands::job::Affected;
 use crate::commands::list;
-use crate::output::{note, print};
+use crate::output::{note, plain, print};
 
 /// Interval at which `--wait` polls the master for the drain state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -45,13 +46,17 @@ async fn affected_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow
     Affected::find(master, &args.job_servers, &args.what.master, agents).await
 }
 
+async fn interruptions(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<Vec<Interruption>> {
+    match affected_jobs(master, agents, args).await? {
+        Some(affected) => affected.interruptions().await,
+        None => Ok(Vec::new()),
+    }
+}
+
 /// Fails if killing the agents' tasks would break a limit that a job file sets.
 async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
-    match affected_jobs(master, agents, args).await {
-        Ok(None) => Ok(()),
-        Ok(Some(affected)) => {
-            check(&affected.shortfalls(), "use --migrate to move the tasks first, or --force")
-        }
+    match interruptions(master, agents, args).await {
+        Ok(found) => check(&found, "use --migrate to move the tasks first, or --force"),
         Err(error) => {
             // An agent must be drainable while the job server is down.
             note(&format!("warning: cannot check the effect on jobs: {error:#}"));
@@ -62,9 +67,9 @@ async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow:
 
 async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
     const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
-    if let Some(affected) = affected_jobs(master, agents, args).await?.filter(|_| !args.force) {
-        check(&affected.shortfalls_of_pinned_jobs(), PINNED)?;
-    }
+    let mut unavoidable = interruptions(master, agents, args).await?;
+    unavoidable.retain(|interruption| interruption.is_pinned && !args.force);
+    check(&unavoidable, PINNED)?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
     // More tasks may have been launched until now.
     let migrated = async {
@@ -79,13 +84,14 @@ async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow:
 }
 
 /// Fails for a limit that a job file sets, and warns about other interruptions.
-fn check(shortfalls: &[Shortfall], advice: &str) -> anyhow::Result<()> {
-    let explicit: Vec<_> = shortfalls.iter().filter(|it| it.is_explicit).map(|it| it.text.as_str()).collect();
+fn check(interruptions: &[Interruption], advice: &str) -> anyhow::Result<()> {
+    let explicit: Vec<_> =
+        interruptions.iter().filter(|it| it.breaks_min_healthy).map(|it| plain(&it.message)).collect();
     if !explicit.is_empty() {
         bail!("nothing was drained, because {}; {advice}", explicit.join(", and "));
     }
-    for shortfall in shortfalls {
-        note(&format!("warning: {}", shortfall.text));
+    for interruption in interruptions {
+        note(&plain(&format!("warning: {}", interruption.message)));
     }
     Ok(())
 }

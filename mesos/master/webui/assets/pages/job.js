@@ -122,7 +122,7 @@ function details({ summary, spec, runs }) {
       ['Kind', summary.kind],
       ['Command', command && id(command)],
       ['Image', spec.image],
-      ['Schedule', spec.schedule && `${spec.schedule.cron} (${zone})`],
+      ['Schedule', spec.schedule && (spec.schedule.every ? `every ${spec.schedule.every}` : `${spec.schedule.cron} (${zone})`)],
       ['Resources', `${spec.resources.cpus} CPUs, ${spec.resources.mem}`],
       ['User', spec.user],
       ['Role', spec.role],
