@@ -104,3 +104,44 @@ fn checks_use_https_and_headers_and_readiness_decides_about_discovery() {
     until_endpoints(1);
     assert_eq!(running(&shell, &format!("web {option}"), "task_id"), ["web.0.1"]);
 }
+
+#[test]
+fn edited_file_reaches_the_running_task_with_its_mode() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    let apply = |text: &str| {
+        let reload = "command = 'trap ./hello HUP; ./hello; while :; do sleep 0.1; done'";
+        let file = format!(
+            "files = [{{ path = 'hello', template = 'echo {text}', literal = true, mode = 755, on_edit = 'SIGHUP' }}]"
+        );
+        write(
+            &shell,
+            "web",
+            &[reload, QUICK, &file, "readiness = { args = ['test', '-x', '/bin/sh'], interval = '200ms' }"],
+        );
+        shell.output("job apply web.toml");
+    };
+    apply("{{one}}");
+    apply("two");
+    until_printed(&shell, "job logs web", "{{one}}\ntwo\n");
+    shell.output("job rollback web");
+    until_printed(&shell, "job logs web", "two\n{{one}}\n");
+    assert_eq!(running(&shell, "web", "task_id"), ["web.0.1"]);
+}
+
+#[test]
+fn sidecar_restarts_without_its_task() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    let sidecar = "sidecars = [{ name = 'ship', restart_alone = true, command = 'echo up >> work/starts; until rm work/quit; do sleep 0.1; done' }]";
+    write(
+        &shell,
+        "web",
+        &["command = 'exec sleep 1000'", QUICK, sidecar, "volumes = [{ path = 'work', temporary = true }]"],
+    );
+    shell.output("job apply web.toml");
+    shell.output("job exec web -- touch work/quit");
+    until_printed(&shell, "job status web", "sidecar 'ship' is restarting");
+    until_printed(&shell, "job exec web -- cat work/starts", "up\nup\n");
+    assert_eq!(running(&shell, "web", "task_id"), ["web.0.1"]);
+}

@@ -68,8 +68,7 @@ impl Job {
         self.header.requested_runs.contains_key(&run)
     }
 
-    /// Adds a run beside the active ones, and returns its number.
-    pub(crate) fn request_run(&mut self, parameters: Parameters, now: Time) -> Result<u64, Error> {
+    pub(crate) fn check_run(&self, parameters: &Parameters) -> Result<(), Error> {
         require(!self.is_service(), "only a batch or scheduled job has runs; see 'mesos job exec'")?;
         require(self.header.goal == Goal::Run, "the job is stopped: apply its file first")?;
         let active = self.header.runs.iter().filter(|run| run.is_active()).count();
@@ -77,11 +76,15 @@ impl Job {
             active < CONCURRENT_RUNS_MAX,
             &format!("the job already has {CONCURRENT_RUNS_MAX} active runs"),
         )?;
-        self.check_parameters(&parameters)?;
+        self.check_parameters(parameters)
+    }
+
+    /// Adds a run beside the active ones, and returns its number.
+    pub(crate) fn request_run(&mut self, parameters: Parameters, now: Time) -> u64 {
         let number = self.add_run(now.as_secs(), RunState::Queued);
         self.header.edit().requested_runs.insert(number, parameters);
         self.due = now;
-        Ok(number)
+        number
     }
 
     pub(crate) fn check_parameters(&self, given: &Parameters) -> Result<(), Error> {

@@ -1,5 +1,7 @@
 //! Canaries: the first few instances try a new version, each beside its old task, and the others wait for promotion.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
@@ -25,6 +27,18 @@ impl Header {
         if is_excluded { self.last_stable() } else { None }
     }
 
+    /// Returns the revisions that have been tried only on canaries.
+    pub(crate) fn unpromoted_revisions(&self) -> Vec<u64> {
+        let mut is_unpromoted: BTreeMap<_, _> =
+            self.history.iter().map(|it| (it.revision, it.is_unpromoted)).collect();
+        is_unpromoted.insert(self.current.revision, self.canaries.is_some());
+        is_unpromoted
+            .into_iter()
+            .filter(|(_, is_unpromoted)| *is_unpromoted)
+            .map(|(revision, _)| revision)
+            .collect()
+    }
+
     pub(crate) fn awaits_promotion(&self) -> bool {
         self.canaries == Some(Canaries::AwaitingPromotion) && self.rollout.state == RolloutState::InProgress
     }
@@ -34,7 +48,8 @@ impl Job {
     /// Decides whether a version that has just replaced one of this revision begins with canaries.
     pub(crate) fn plan_canaries(&mut self, previous_revision: u64) {
         let header = &self.header;
-        let has_baseline = header.last_stable().is_some() && self.tasks().next().is_some();
+        let is_in_use = header.canaries.is_some() || self.tasks().next().is_some();
+        let has_baseline = header.last_stable().is_some() && is_in_use;
         let are_needed = has_baseline && self.spec().update.canaries > 0 && !header.is_revision_stable();
         // A change that replaces no task does not take back a promotion.
         let is_promoted = header.current.revision == previous_revision && header.canaries.is_none();
@@ -57,16 +72,20 @@ impl Job {
         }
     }
 
-    pub(crate) fn promote(&mut self, now: Time) -> Result<(), Error> {
+    pub(crate) fn check_promotion(&self) -> Result<(), Error> {
         require(self.header.canaries.is_some(), "the job has no canaries to promote")?;
+        require(self.count() > 0, "no canary is running: start the job first")?;
         let has_failed = self.header.rollout.state != RolloutState::InProgress;
         require(!has_failed, "the canaries have failed: apply the file again, or roll back")?;
-        if let Some(problem) = self.first_unready_instance() {
-            return Err(Error::Invalid(format!("the canaries cannot be promoted: {problem}")));
+        match self.first_unready_instance() {
+            Some(problem) => Err(Error::Invalid(format!("the canaries cannot be promoted: {problem}"))),
+            None => Ok(()),
         }
+    }
+
+    pub(crate) fn promote(&mut self, now: Time) {
         self.end_canaries(now);
         self.due = now;
-        Ok(())
     }
 
     fn end_canaries(&mut self, now: Time) {

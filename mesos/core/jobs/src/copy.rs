@@ -20,8 +20,8 @@ pub struct StoredJob {
     pub is_stopped: bool,
     /// The definitions that its tasks and a failed rollout still need, including the current one.
     pub in_use: Vec<Arc<Spec>>,
-    /// The numbers of the earlier versions that an older server would forget.
-    pub newer_history: Vec<u64>,
+    /// The definitions of the earlier versions, by number.
+    pub history: BTreeMap<u64, Arc<Spec>>,
     /// The hostname of the agent with each instance's local volumes.
     pub volume_hosts: BTreeMap<u32, String>,
     /// The instances whose volumes also exist on another agent, until the operator selects one.
@@ -39,13 +39,7 @@ impl State {
                 spec: Arc::clone(job.spec()),
                 is_stopped: job.header.goal != Goal::Run,
                 in_use: job.header.versions_in_use().map(|version| Arc::clone(&version.spec)).collect(),
-                newer_history: job
-                    .header
-                    .to_stored()
-                    .newer_history
-                    .iter()
-                    .map(|version| version.number)
-                    .collect(),
+                history: job.header.history.iter().map(|it| (it.number, Arc::clone(&it.spec))).collect(),
                 volume_hosts: pins.map(|(index, pin)| (index, pin.hostname.clone())).collect(),
                 undecided_instances: job.instances_with_duplicates().collect(),
             };

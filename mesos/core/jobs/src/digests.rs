@@ -68,7 +68,9 @@ impl Job {
     /// Returns whether new tasks of a version must wait for the one that resolves its images.
     pub(crate) fn awaits_digests(&self, version: &Version) -> bool {
         let is_resolving = |task: &Task| task.resolves_images && task.is_current(version.revision);
-        self.header.lacks_digests(version) && self.tasks().any(is_resolving)
+        // The first member of a cluster starts only when all have an address.
+        let needs_peers = || self.header.is_bootstrapping() && version.spec.lists_own_instances();
+        self.header.lacks_digests(version) && self.tasks().any(is_resolving) && !needs_peers()
     }
 
     pub(crate) fn image_choice(&self, version: &Version, task: &Task) -> ImageChoice<'_> {

@@ -7,11 +7,12 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use mesos_api::v1::scheduler::{Call, call};
-use mesos_task_options::messages::{Report, Service, ServiceTask};
+use mesos_task_options::messages::{EDITED_FILES, Edit, OWN_INSTANCES, Report, Service, ServiceTask};
 use stout::{Backoff, Time};
 
 use crate::job::Job;
 use crate::scheduler::Scheduler;
+use crate::spec::Spec;
 use crate::state::Entry;
 use crate::step::Step;
 use crate::task::{Phase, StoredTask, Task, TaskName};
@@ -40,7 +41,7 @@ struct PendingRestart {
     deadline: Time,
 }
 
-/// The endpoints of a job, as a message.
+/// The endpoints of a job, or its templates, as a message.
 #[derive(Debug)]
 pub(crate) struct Encoded {
     hash: u64,
@@ -59,14 +60,72 @@ impl Encoded {
                 ports: ports.clone(),
             });
         }
-        let mut hasher = DefaultHasher::new();
-        tasks.hash(&mut hasher);
-        let hash = hasher.finish();
+        Self::of_tasks(name, tasks)
+    }
+
+    fn of_tasks(name: &str, tasks: Vec<ServiceTask>) -> Self {
+        let hash = hash_of(&tasks);
         Self { hash, data: Service { job: name.to_owned(), hash, tasks }.encode() }
+    }
+
+    pub(crate) fn of_templates(spec: &Spec) -> Self {
+        let editable = spec.files.iter().filter(|file| file.is_editable());
+        let templates =
+            editable.map(|file| (file.path.clone(), file.template.clone().unwrap_or_default())).collect();
+        let hash = hash_of(&templates);
+        Self { hash, data: Edit { hash, templates }.encode() }
+    }
+}
+
+fn hash_of(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// All that the executors of one job may need.
+struct Messages<'a> {
+    endpoints: &'a BTreeMap<String, Encoded>,
+    peers: Option<Encoded>,
+    edits: BTreeMap<u64, Encoded>,
+}
+
+impl<'a> Messages<'a> {
+    fn new(job: &Job, endpoints: &'a BTreeMap<String, Encoded>) -> Self {
+        let peers = if job.tasks().any(|task| task.uses(OWN_INSTANCES)) { job.peers() } else { None };
+        Self {
+            endpoints,
+            peers: peers.map(|tasks| Encoded::of_tasks(OWN_INSTANCES, tasks)),
+            edits: job.encode_edits(),
+        }
+    }
+
+    fn get(&self, name: &str, task: &Task) -> Option<&Encoded> {
+        match name {
+            OWN_INSTANCES => self.peers.as_ref(),
+            EDITED_FILES => self.edits.get(&task.revision),
+            job => self.endpoints.get(job),
+        }
+    }
+}
+
+impl Delivery {
+    fn is_confirmed(&self, name: &str, hash: u64) -> bool {
+        // An earlier message may still replace what the executor has reported.
+        let is_latest = self.sent.get(name).is_none_or(|sent| *sent == hash);
+        is_latest && self.report.as_ref().is_some_and(|report| report.hashes.get(name) == Some(&hash))
     }
 }
 
 impl Task {
+    pub(crate) fn uses(&self, name: &str) -> bool {
+        self.referenced_jobs.iter().any(|used| used == name)
+    }
+
+    pub(crate) fn has_received(&self, name: &str, message: &Encoded) -> bool {
+        self.delivery.as_ref().is_some_and(|delivery| delivery.is_confirmed(name, message.hash))
+    }
+
     /// Returns why one of its files is not current.
     pub(crate) fn file_error(&self) -> Option<&str> {
         self.delivery.as_ref()?.report.as_ref()?.error.as_deref()
@@ -91,13 +150,13 @@ impl Task {
         delivery.report = Some(report);
     }
 
-    fn deliver(&mut self, endpoints: &BTreeMap<String, Encoded>, step: &mut Step) {
+    fn deliver(&mut self, messages: &Messages<'_>, step: &mut Step) {
         let mut delivery = self.delivery.take().unwrap_or_default();
-        self.send_outdated(&mut delivery, endpoints, step);
+        self.send_outdated(&mut delivery, messages, step);
         self.delivery = Some(delivery);
     }
 
-    fn send_outdated(&self, delivery: &mut Delivery, endpoints: &BTreeMap<String, Encoded>, step: &mut Step) {
+    fn send_outdated(&self, delivery: &mut Delivery, messages: &Messages<'_>, step: &mut Step) {
         let started_by = self.since + RETRY_DELAY;
         if delivery.report.is_none() && self.phase == Phase::Staging && step.now < started_by {
             // A new executor asks by itself.
@@ -107,16 +166,12 @@ impl Task {
         let mut is_waiting = false;
         let mut has_sent = false;
         for job in &self.referenced_jobs {
-            let Some(Encoded { hash, data }) = endpoints.get(job) else { continue };
-            // An earlier message may still replace what the executor has reported.
-            let is_sent = delivery.sent.get(job).map(|sent| sent == hash);
-            let is_reported =
-                delivery.report.as_ref().is_some_and(|report| report.hashes.get(job) == Some(hash));
-            if is_reported && is_sent != Some(false) {
+            let Some(Encoded { hash, data }) = messages.get(job, self) else { continue };
+            if delivery.is_confirmed(job, *hash) {
                 continue;
             }
             is_waiting = true;
-            if is_sent != Some(true) || is_overdue {
+            if delivery.sent.get(job) != Some(hash) || is_overdue {
                 let agent_id = self.agent.as_str().into();
                 let executor_id = self.id.as_str().into();
                 step.call(Call::message(call::Message { agent_id, executor_id, data: data.clone() }));
@@ -181,12 +236,13 @@ impl Scheduler {
                 }
             }
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };
+            let messages = Messages::new(job, &self.encoded_endpoints);
             let earliest = std::mem::replace(&mut step.due, Time::MAX);
             for task in job
                 .tasks_mut()
                 .filter(|task| !task.referenced_jobs.is_empty() && task.phase != Phase::Killing)
             {
-                task.deliver(&self.encoded_endpoints, step);
+                task.deliver(&messages, step);
             }
             self.agenda.wake(&name, std::mem::replace(&mut step.due, earliest));
         }

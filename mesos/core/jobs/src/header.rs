@@ -20,9 +20,12 @@ pub(crate) struct Header {
     pub(crate) current: Version,
     /// The other versions, oldest first.
     pub(crate) history: Vec<Version>,
-    /// In the log only: the part of the history that `downgrade` hides from older servers.
+    /// In the log only: the part of the history that `downgrade` hides from release 0.1.1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) newer_history: Vec<Version>,
+    /// The same for the part that release 0.1.2 cannot read either.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) history_of_0_1_3: Vec<Version>,
     pub(crate) goal: Goal,
     /// If the job is stopped: the highest serial number at that time. Only lost entries can have launched a later task.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -58,6 +61,9 @@ pub(crate) struct Header {
     /// Set while only the canaries get the current version.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) canaries: Option<Canaries>,
+    /// Whether no task of the service worked when the rollout began.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) was_down: bool,
     /// The listed runs that were started with `mesos job run`, by number.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) requested_runs: BTreeMap<u64, Parameters>,
@@ -73,6 +79,15 @@ pub(crate) struct Version {
     /// Whether no task of this revision has been healthy for long yet. Repeated crashes then revoke `is_stable`.
     #[serde(default)]
     pub(crate) is_unproven: bool,
+    /// Whether another version replaced it while only its canaries ran it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_unpromoted: bool,
+    /// Whether its file had `keep_count`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) keeps_count: bool,
+    /// The first revision whose tasks can become those of this one by an edit of their files.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) edit_of: Option<u64>,
     /// The encoded size of the definition.
     pub(crate) bytes: usize,
     #[serde(with = "crate::stored")]
@@ -114,7 +129,7 @@ impl Header {
         self.history.iter().find(|version| version.number == run.version).unwrap_or(&self.current)
     }
 
-    /// Returns the version for the new tasks of an instance.
+    /// Returns the version that an instance should run.
     pub(crate) fn version_of(&self, key: Key) -> &Version {
         match self.run(key.run) {
             Some(run) => self.version_of_run(run),
@@ -149,7 +164,8 @@ impl Header {
     }
 
     pub(crate) fn switch_to(&mut self, version: Version) {
-        let previous = std::mem::replace(&mut self.current, version);
+        let mut previous = std::mem::replace(&mut self.current, version);
+        previous.is_unpromoted = self.canaries.is_some();
         self.history.push(previous);
         self.history.retain(|version| version.number != 0 && version.number != self.current.number);
         self.history.sort_by_key(|version| version.number);

@@ -7,6 +7,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
+use crate::room::Room;
 use crate::spec::{Spec, is_default};
 use crate::step::Step;
 use crate::task::{Phase, Task};
@@ -56,6 +57,11 @@ pub(crate) struct StoredInstance {
     /// The agent of a system job's instance, until it is no longer wanted there.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) agent: Option<String>,
+    /// Whether its turn in an update has begun, and its new task is not ready yet.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_updating: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) room: Option<Box<Room>>,
 }
 
 /// A stored instance, with what only the leader knows about it.
@@ -66,6 +72,12 @@ pub(crate) struct Instance {
     /// Whether the agent of a system job's instance takes no new tasks at the moment.
     #[serde(skip)]
     pub(crate) is_on_hold: bool,
+    /// Whether the next task of a system job's instance would not fit even in the place of its present one.
+    #[serde(skip)]
+    pub(crate) lacks_room: bool,
+    /// Since when its old task could stop first, if the next one were known to fit.
+    #[serde(skip)]
+    pub(crate) may_stop_since: Option<Time>,
     #[serde(skip)]
     pub(crate) wait: Wait,
     /// How long its last task was healthy before it failed.
@@ -101,6 +113,11 @@ pub(crate) struct Exit {
     #[serde(default)]
     pub(crate) agent: Option<String>,
     pub(crate) message: String,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) revision: u64,
+    /// The IP address of that agent.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) address: String,
     /// The task's ports, which the next one keeps if it can.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) ports: BTreeMap<String, u16>,
@@ -120,6 +137,8 @@ impl Exit {
             task: task.id.clone(),
             agent: Some(task.agent.clone()),
             message,
+            revision: task.revision,
+            address: task.address.clone(),
             ports: task.ports.clone(),
             is_group: task.is_group,
             code: None,
@@ -191,6 +210,13 @@ impl Instance {
         tasks.iter_mut().chain(missing.iter_mut().map(|missing| &mut missing.task))
     }
 
+    pub(crate) fn note_vacancy(&mut self, now: Time) {
+        let is_vacant = !self.has_running_task();
+        if let Some(room) = &mut self.stored.untracked().room {
+            room.note_vacancy(is_vacant, now);
+        }
+    }
+
     /// Returns whether it or one of its tasks has been edited since the last call.
     pub(crate) fn take_change(&mut self) -> bool {
         let mut is_changed = self.stored.take_change();
@@ -202,6 +228,15 @@ impl Instance {
 
     pub(crate) fn is_healthy(&self) -> bool {
         self.tasks.iter().any(Task::is_healthy)
+    }
+
+    /// Returns the tasks that are not being stopped.
+    pub(crate) fn running_tasks(&self) -> impl DoubleEndedIterator<Item = &Task> {
+        self.tasks.iter().filter(|task| !task.is_stopping())
+    }
+
+    pub(crate) fn has_running_task(&self) -> bool {
+        self.running_tasks().next().is_some()
     }
 
     pub(crate) fn is_serving(&self) -> bool {

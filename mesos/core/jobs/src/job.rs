@@ -32,8 +32,8 @@ pub(crate) struct Job {
     pub(crate) repair: Option<Duration>,
     /// Whether the latest applied file may drop volumes that inherited tasks have.
     pub(crate) volumes: Volumes,
-    /// Whether an instance has stopped its task to make room, and waits for the freed resources.
-    pub(crate) has_made_room: bool,
+    /// Since when jobs of a lower rank have left it the offers of each agent.
+    pub(crate) earmarked_since: BTreeMap<String, Time>,
     /// The roles in which instances wait for offers, and when they last needed all agents to be offered again.
     pub(crate) demand: BTreeMap<String, Time>,
     /// Why the offers for the pending instances were not used.
@@ -134,6 +134,7 @@ impl Job {
         for instance in self.instances.values_mut() {
             for task in instance.all_tasks_mut() {
                 task.since = now;
+                task.lapsed_at = (task.phase != Phase::Staging).then_some(now);
                 if let Some(spec) = self.header.spec_of(task.revision)
                     && task.amounts.is_empty()
                 {

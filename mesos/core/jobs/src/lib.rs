@@ -4,18 +4,19 @@
 //! a log entry and the effects, which the caller must perform only after the entry is durable. A standby replays
 //! the entries into a [`State`].
 //!
-//! To read the code, start at `scheduler`. Each step passes over the jobs that `agenda` lists as due:
+//! To read the code, start at `scheduler`. In each step, `round` passes over the jobs that `agenda` lists as due:
 //!
 //! | Module | Decides |
 //! |---|---|
-//! | `admission`, `change` | whether a request is accepted, and what it changes |
+//! | `admission`, `change`, `versions` | whether a request is accepted, and what it changes |
 //! | `update`, `missing` | what follows from a task's status |
 //! | `service`, `batch`, `rollout` | which instances need a task, which tasks stop, and whether a change has succeeded |
-//! | `system`, `canaries` | which instances a system job has, and which get a new version first |
+//! | `system`, `canaries`, `turns` | which instances a system job has, and which get a new version first |
 //! | `placement`, `volumes`, `support`, `fit` | where a task starts |
-//! | `room` | whether an old task stops before its successor starts |
+//! | `stop_first`, `quota` | whether an old task stops before its successor starts |
+//! | `room`, `precedence` | which instance gets the free resources |
 //! | `launch`, `digests` | what a task runs |
-//! | `discovery`, `files` | who learns of a changed endpoint |
+//! | `discovery`, `files`, `peers`, `edits` | who learns of a changed endpoint or template |
 //! | `recovery`, `adoption`, `rivals`, `duplicate_volumes` | what happens to tasks and volumes that the log does not know |
 //! | `awaited` | what waits for absent agents after a restore |
 //! | `purged`, `downgrade` | what the log keeps of removed jobs and earlier versions |
@@ -40,6 +41,7 @@
 mod admission;
 mod adoption;
 mod agenda;
+mod amounts;
 mod awaited;
 mod batch;
 mod canaries;
@@ -50,6 +52,7 @@ mod digests;
 mod discovery;
 mod downgrade;
 mod duplicate_volumes;
+mod edits;
 mod error;
 mod files;
 mod fit;
@@ -62,13 +65,17 @@ mod launch;
 mod launch_failures;
 mod missing;
 mod offers;
+mod peers;
 mod placement;
+mod precedence;
 mod purged;
+mod quota;
 mod reconciliation;
 mod recovery;
 mod rivals;
 mod rollout;
 mod room;
+mod round;
 mod run;
 mod scheduler;
 #[cfg(test)]
@@ -78,6 +85,7 @@ mod shortage;
 pub mod spec;
 mod state;
 mod step;
+mod stop_first;
 mod stored;
 mod stranded;
 mod subscription;
@@ -85,7 +93,9 @@ mod support;
 mod system;
 mod task;
 mod tracked;
+mod turns;
 mod update;
+mod versions;
 pub mod view;
 mod volumes;
 
@@ -94,6 +104,7 @@ pub use capacity::Capacity;
 pub use change::{Change, Volumes};
 pub use copy::StoredJob;
 pub use discovery::Discovery;
+pub use downgrade::Release;
 pub use error::{Error, ErrorCode};
 pub use inventory::{ClusterView, InventoryError, Scope};
 pub use recovery::FRAMEWORK_LABEL;

@@ -26,7 +26,7 @@ impl Job {
         if task.is_stopping() {
             return;
         }
-        let restart = self.header.version_of(key).spec.restart;
+        let restart = self.version_of(key).spec.restart;
         let mut delay = restart.unreachable_delay.map_or(Duration::ZERO, |delay| delay.0);
         if status.state() == TaskState::TaskUnknown {
             // A master that has lost its registry knows no agent until it registers again.
@@ -120,6 +120,10 @@ impl Job {
             instance.edit().failures = instance.failures.saturating_sub(1);
             instance.edit().outcome = None;
             instance.wait = Wait::Nothing;
+        }
+        if !instance.has_running_task() {
+            // It may have got its turn only because it had no task.
+            instance.end_turn();
         }
         task.since = now;
         instance.edit().tasks.insert(0, task);

@@ -84,6 +84,7 @@ impl Scheduler {
                 let ClusterView { state: GetState { get_agents, get_frameworks, get_tasks, .. }, directory } =
                     *view;
                 self.inventory.record_agents(get_agents.unwrap_or_default(), directory, sent.at);
+                self.quota_charges.retain(|charge| charge.at >= sent.at);
                 self.forget_destroyed_volumes(sent.at);
                 let frameworks = get_frameworks.unwrap_or_default().frameworks;
                 let tasks = all_tasks(get_tasks.unwrap_or_default());
@@ -118,8 +119,9 @@ impl Scheduler {
                 self.inventory.record_error(error);
             }
         }
-        // Offers may have been declined for lack of it.
-        self.subscription.revive_again();
+        // A role at its quota is offered one agent at a time, and a revival makes the master begin again.
+        let awaiting = std::mem::take(&mut self.roles_awaiting_agents);
+        self.subscription.revive_again(|role| sent.scope != Scope::Agents || awaiting.contains(role));
         match sent.scope {
             Scope::Agents => self.agenda.wake_for_agents(now),
             Scope::TaskIds | Scope::Everything => self.agenda.wake_all(now),

@@ -1,12 +1,17 @@
 //! The progress and outcome of a change to a job.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
+use crate::canaries::Canaries;
 use crate::header::Goal;
 use crate::instance::Outcome;
+use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::step::Step;
+use crate::task::Task;
 
 /// The progress of the latest change to a job.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,8 +107,9 @@ impl Job {
         if header.goal != goal {
             header.scheduled_until = header.scheduled_until.max(now.as_secs());
         }
-        if goal != Goal::Run {
-            header.canaries = None;
+        if goal != Goal::Run || header.current.spec.count == 0 {
+            // The canaries must prove themselves again when the job resumes.
+            header.canaries = header.canaries.and(Some(Canaries::Starting));
         }
         if goal == Goal::Run {
             header.stopped_at_serial = None;
@@ -124,6 +130,9 @@ impl Job {
         self.progress = Progress::new(now);
         self.shortage.clear();
         let is_service = self.is_service();
+        if is_service {
+            self.restart_turns(now);
+        }
         for instance in self.instances.values_mut() {
             instance.renew_request();
             if is_service {
@@ -151,37 +160,49 @@ impl Job {
     }
 
     /// Fails or rolls back a service's rollout if too many tasks have failed, or none gets ready.
-    pub(crate) fn supervise_rollout(&mut self, ready: u32, step: &mut Step) {
+    pub(crate) fn supervise_rollout(&mut self, ready: u32, inventory: &Inventory, step: &mut Step) {
         if !self.header.rollout.state.is_active() {
             return;
         }
         if ready > self.progress.ready || step.is_holding {
             self.progress = Progress { ready, since: step.now };
         }
-        let deadline = self.progress.since + self.spec().update.timeout.0;
+        let update = &self.spec().update;
+        let mut deadline = self.progress.since + update.timeout.0;
+        if deadline <= step.now && self.count_healthy_updated_instances() > ready as usize {
+            // A task that has got its room at the last moment is about to be ready.
+            deadline = deadline + update.healthy_for.0;
+        }
         // Tasks that are healthy need only time, so they do not count as a lack of progress.
         let is_stuck = || {
             let is_incomplete = (ready as usize) < self.updated().count() && !self.header.awaits_promotion();
             is_incomplete && (!step.is_subscribed || self.first_unready_instance().is_some())
         };
         if self.has_too_many_failures() {
-            self.fail_rollout(Failure::TooManyFailedTasks, step);
+            self.fail_rollout(Failure::TooManyFailedTasks, inventory, step);
         } else if deadline <= step.now && is_stuck() {
-            self.fail_rollout(Failure::NoProgress, step);
+            self.fail_rollout(Failure::NoProgress, inventory, step);
         } else {
             step.wake_at(deadline);
         }
     }
 
+    fn count_healthy_updated_instances(&self) -> usize {
+        let is_healthy = |task: &Task| task.is_healthy() && task.is_current(self.header.current.revision);
+        self.updated().filter(|(_, instance)| instance.tasks.iter().any(is_healthy)).count()
+    }
+
     fn has_too_many_failures(&self) -> bool {
         let rollout = &self.header.rollout;
-        let has_given_up = || self.updated().any(|(_, instance)| instance.outcome == Some(Outcome::Failed));
+        let is_updated = |key| self.version_of(key).number == self.header.current.number;
+        let has_given_up =
+            || self.updated().any(|(key, it)| it.outcome == Some(Outcome::Failed) && is_updated(key));
         rollout.state == RolloutState::InProgress
             && (rollout.failures >= self.spec().update.max_failures || has_given_up())
     }
 
-    fn fail_rollout(&mut self, failure: Failure, step: &mut Step) {
-        let error = self.describe_failure(failure, step);
+    fn fail_rollout(&mut self, failure: Failure, inventory: &Inventory, step: &mut Step) {
+        let error = self.describe_failure(failure, inventory, step);
         if let Some(cause) = &self.header.rollback_cause {
             let error = format!("{cause}; the rollback continues, but {error}");
             return self.set_rollout(RolloutState::Failed, Some(error), step);
@@ -189,7 +210,10 @@ impl Job {
         let current = &self.header.current;
         let may_roll_back = current.spec.update.auto_rollback && !current.is_stable;
         match self.header.last_stable().cloned() {
-            Some(stable) if may_roll_back && stable.revision != current.revision => {
+            Some(mut stable) if may_roll_back && stable.revision != current.revision => {
+                if current.keeps_count {
+                    Arc::make_mut(&mut stable.spec).count = current.spec.count;
+                }
                 self.header.edit().switch_to(stable);
                 self.header.edit().rollback_cause = Some(error.clone());
                 self.header.edit().canaries = None;
@@ -201,7 +225,7 @@ impl Job {
         }
     }
 
-    fn describe_failure(&self, failure: Failure, step: &Step) -> String {
+    fn describe_failure(&self, failure: Failure, inventory: &Inventory, step: &Step) -> String {
         let failed_task = self.header.rollout.failed_task.as_ref().map(FailedTask::describe);
         let (problem, cause) = match failure {
             Failure::TooManyFailedTasks => ("has too many failed tasks".to_owned(), failed_task),
@@ -210,8 +234,9 @@ impl Job {
                 let disconnected = (!step.is_subscribed).then(|| "not connected to the master".to_owned());
                 let cause = disconnected
                     .or_else(|| (0..self.count()).find_map(|index| self.volume_conflict(index, self.spec())))
-                    .or_else(|| self.shortage.describe())
-                    .or(failed_task);
+                    .or_else(|| self.describe_shortage(self.spec(), inventory))
+                    .or(failed_task)
+                    .or_else(|| self.describe_lack_of_offers(step.now));
                 (format!("made no progress for {timeout}"), cause.or_else(|| self.first_unready_instance()))
             }
         };
@@ -222,11 +247,20 @@ impl Job {
         }
     }
 
+    fn describe_lack_of_offers(&self, now: Time) -> Option<String> {
+        let (key, _) = self.updated().find(|(_, instance)| instance.is_unplaced(now))?;
+        Some(format!("no agent has free resources for instance {}; see 'mesos explain role'", key.index))
+    }
+
     pub(crate) fn first_unready_instance(&self) -> Option<String> {
         let revision = self.header.current.revision;
-        let (key, _) = self.updated().find(|(_, instance)| {
-            !instance.tasks.iter().any(|task| task.is_healthy() && task.is_current(revision))
-        })?;
+        let is_ready = |task: &Task| {
+            task.is_healthy() && task.is_current(revision) && task.problem().is_none() && !task.awaits_edit
+        };
+        let (key, instance) = self.updated().find(|(_, instance)| !instance.tasks.iter().any(is_ready))?;
+        if let Some(problem) = instance.running_tasks().find_map(Task::problem) {
+            return Some(format!("instance {}: {problem}", key.index));
+        }
         Some(format!("instance {} is not healthy; see 'mesos job status {}'", key.index, self.spec().name))
     }
 

@@ -81,6 +81,15 @@ pub(crate) struct StoredTask {
     /// Whether it must be replaced because one of those files has changed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) has_outdated_files: bool,
+    /// Whether its executor has yet to write the edited files of its revision, or its checks have yet to see them.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) awaits_edit: bool,
+    /// Why each of its sidecars that restart alone has exited, until that one has recovered.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) failing_sidecars: BTreeMap<String, String>,
+    /// Whether it runs on reserved CPUs or memory, to which quotas do not apply.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_reserved: bool,
     /// Whether it must move to another agent.
     pub(crate) is_evicted: bool,
     pub(crate) phase: Phase,
@@ -93,9 +102,15 @@ pub(crate) struct Task {
     stored: Tracked<StoredTask>,
     #[serde(skip)]
     pub(crate) delivery: Option<Box<Delivery>>,
-    /// When it entered the phase, or when this leader took over.
+    /// When it entered the phase, its files were edited, or this leader took over.
     #[serde(skip)]
     pub(crate) since: Time,
+    /// When this leader learned that its executor has written the edited files.
+    #[serde(skip)]
+    pub(crate) edited_at: Option<Time>,
+    /// When it last stopped being healthy.
+    #[serde(skip)]
+    pub(crate) lapsed_at: Option<Time>,
     /// When the master was asked for its state, if there is no response yet.
     #[serde(skip)]
     pub(crate) unconfirmed_since: Option<Time>,
@@ -184,6 +199,20 @@ impl Task {
         matches!(self.phase, Phase::Draining | Phase::Killing)
     }
 
+    /// Returns whether it is healthy, or may be so again in a moment, as during the election of a leader.
+    pub(crate) fn works(&self, settling_time: Duration, now: Time) -> bool {
+        let has_just_lapsed = self.lapsed_at.is_some_and(|time| now < time + settling_time);
+        !self.is_stopping() && (self.is_healthy() || has_just_lapsed || self.unconfirmed_since.is_some())
+    }
+
+    /// Returns what is wrong with its files or its sidecars.
+    pub(crate) fn problem(&self) -> Option<String> {
+        let of_sidecar = |(name, cause)| format!("sidecar '{name}' is restarting: {cause}");
+        self.file_error()
+            .map(str::to_owned)
+            .or_else(|| self.failing_sidecars.first_key_value().map(of_sidecar))
+    }
+
     /// Returns whether it needs no replacement.
     pub(crate) fn is_current(&self, revision: u64) -> bool {
         self.revision == revision && !self.is_evicted && !self.has_outdated_files && !self.is_stopping()
@@ -219,6 +248,9 @@ impl Task {
     }
 
     pub(crate) fn enter(&mut self, phase: Phase, now: Time) {
+        if self.is_healthy() {
+            self.lapsed_at = Some(now);
+        }
         self.edit().phase = phase;
         self.since = now;
     }

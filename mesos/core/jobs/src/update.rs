@@ -8,7 +8,7 @@ use stout::{Backoff, Time};
 use crate::instance::{Exit, Key, Outcome, Wait};
 use crate::job::Job;
 use crate::rollout::{FailedTask, RolloutState};
-use crate::task::{Phase, Presence, Task, has_passed};
+use crate::task::{Phase, Presence, Task, TaskName, has_passed};
 
 const MESSAGE_BYTES_MAX: usize = 400;
 
@@ -120,6 +120,7 @@ impl Job {
             // The first request may have been lost.
             return Verdict::Kill;
         }
+        let dying = (status.state() == TaskState::TaskKilling).then(|| task.clone());
         let phase = task.phase_after(status);
         if phase != task.phase {
             task.enter(phase, now);
@@ -127,7 +128,40 @@ impl Job {
             let task = task.clone();
             self.record_start(key, &task);
         }
+        if let Some(task) = dying {
+            self.keep_room_of_lost_task(key, &task, true);
+            self.due = now;
+        }
         Verdict::Accept
+    }
+
+    /// Records whether a sidecar that restarts alone keeps running.
+    pub(crate) fn update_sidecar(
+        &mut self,
+        name: TaskName<'_>,
+        sidecar: &str,
+        status: &TaskStatus,
+        now: Time,
+    ) {
+        let Some(is_healthy) = status.healthy.filter(|_| status.state() == TaskState::TaskRunning) else {
+            return;
+        };
+        let Some(instance) = self.instances.get_mut(&name.key) else { return };
+        let id = name.id();
+        let Some(task) = instance.tasks_mut().find(|task| task.id == id) else { return };
+        let is_known = self
+            .header
+            .spec_of(task.revision)
+            .is_some_and(|spec| spec.members().any(|it| it.name == sidecar));
+        if is_healthy == task.failing_sidecars.contains_key(sidecar) {
+            let failing = &mut task.edit().failing_sidecars;
+            if is_healthy {
+                failing.remove(sidecar);
+            } else if is_known {
+                failing.insert(sidecar.to_owned(), truncated(status.message()).to_owned());
+            }
+            self.due = now;
+        }
     }
 
     /// Records what follows from a task's start on its agent.
@@ -145,6 +179,7 @@ impl Job {
     }
 
     pub(crate) fn record_exit(&mut self, key: Key, task: &Task, status: &TaskStatus, now: Time) {
+        self.keep_room_of_lost_task(key, task, Presence::of(status) == Presence::Terminated);
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.renew_request();
         self.due = now;
@@ -161,7 +196,7 @@ impl Job {
 
     /// Decides whether and when an instance gets another task after one has ended.
     pub(crate) fn apply_restart_policy(&mut self, key: Key, task: &Task, cause: Cause, now: Time) {
-        if !task.is_current(self.header.version_of(key).revision) {
+        if !task.is_current(self.version_of(key).revision) {
             return;
         }
         match cause {
@@ -202,7 +237,8 @@ impl Job {
     }
 
     fn is_part_of_rollout(&self, key: Key) -> bool {
-        self.header.rollout.state == RolloutState::InProgress && self.header.baseline_of(key).is_none()
+        let is_updated = !self.is_service() || self.version_of(key).number == self.header.current.number;
+        self.header.rollout.state == RolloutState::InProgress && is_updated
     }
 
     fn note_failed_task(&mut self, key: Key, task: &Task, cause: Cause) {
@@ -224,7 +260,7 @@ impl Job {
     /// Counts a failure against the instance's retries, the rollout and the version.
     fn count_failure(&mut self, key: Key, now: Time) {
         let default_retries = if self.is_service() { u32::MAX } else { 0 };
-        let retries = self.header.version_of(key).spec.restart.retries.unwrap_or(default_retries);
+        let retries = self.version_of(key).spec.restart.retries.unwrap_or(default_retries);
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.edit().failures = instance.failures.saturating_add(1);
         let failures = instance.failures;
@@ -252,7 +288,7 @@ impl Job {
     }
 
     fn delay_next_task(&mut self, key: Key, attempt: u32, now: Time) {
-        let restart = self.header.version_of(key).spec.restart;
+        let restart = self.version_of(key).spec.restart;
         let delay = Backoff::new(restart.delay.0, restart.max_delay.0).nth(attempt);
         if let Some(instance) = self.instances.get_mut(&key) {
             instance.wait = Wait::Backoff { until: now + delay };

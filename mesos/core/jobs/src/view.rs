@@ -1,11 +1,13 @@
 //! The responses of the HTTP API. A field with a default is missing in the responses of older servers.
 
+mod drain;
 mod instances;
 mod render;
 
 use std::collections::BTreeMap;
 use std::fmt;
 
+pub use drain::{DrainVerdict, Interruption};
 use serde::{Deserialize, Serialize};
 
 use crate::rollout::Rollout;
@@ -134,6 +136,9 @@ pub struct ServerStatus {
     pub disconnected: Option<String>,
     /// The number of running tasks of each job that the log lacks. Applying the job adopts them.
     pub unclaimed: BTreeMap<String, usize>,
+    /// Whether it knows the features of all agents, and so refuses an update that none can run.
+    #[serde(default)]
+    pub knows_features: bool,
     /// What the server waits for after its log was restored or lost.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting: Option<AgentWait>,
@@ -289,6 +294,9 @@ pub struct Plan {
     pub start: u32,
     /// The number of instances whose tasks are replaced.
     pub replace: u32,
+    /// The number of instances whose tasks keep running, and get edited files.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub edit: u32,
     /// The number of instances to remove.
     pub stop: u32,
     /// The resulting number of instances.

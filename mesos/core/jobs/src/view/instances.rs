@@ -9,7 +9,7 @@ use crate::instance::{Instance, Key, Outcome, Wait};
 use crate::job::{Job, Standing};
 use crate::scheduler::Scheduler;
 use crate::shortage::Misfit;
-use crate::spec::{Kind, Spec};
+use crate::spec::Spec;
 use crate::task::{Phase, Task};
 use crate::volumes::Home;
 
@@ -88,7 +88,7 @@ impl Job {
 
 impl Scheduler {
     pub(super) fn rows(&self, job: &Job, key: Key, instance: &Instance, now: Time) -> Vec<InstanceStatus> {
-        let version = job.header.version_of(key);
+        let version = job.version_for(key, instance);
         let exit = instance.last_exit.as_ref();
         let base = InstanceStatus {
             index: key.index,
@@ -150,7 +150,7 @@ impl Scheduler {
 
     /// Returns why a pending instance has no new task.
     fn obstacle(&self, job: &Job, key: Key, instance: &Instance, now: Time) -> Reason {
-        let version = job.header.version_of(key);
+        let version = job.version_for(key, instance);
         let spec = &version.spec;
         if let Some(problem) = self.problem(&spec.role).or_else(|| self.describe_stranded_tasks(&spec.name)) {
             return Reason::Problem(problem);
@@ -162,20 +162,27 @@ impl Scheduler {
         if let Some(conflict) = job.volume_conflict(key.index, spec) {
             return Reason::Problem(conflict);
         }
-        if job.header.lacks_digests(version) && job.demand.is_empty() {
+        if job.awaits_digests(version) {
             return Reason::normal("waiting for the first task to resolve the image's tag");
         }
-        let stops_first = spec.is_stateful() || spec.kind == Kind::System;
+        let stops_first = spec.stops_first() || job.has_exclusive_task(key, spec);
         let is_overdue = instance.pending_since().is_some_and(|since| since + OFFER_DELAY_MAX <= now);
         let shortage = match instance.tasks.first().filter(|_| stops_first) {
             Some(task) if task.is_stopping() => return Reason::normal("waiting for the old task to exit"),
             Some(task) => job.shortage.on(&task.agent).map(|misfit| format!("{misfit} on {}", task.hostname)),
-            None => match &instance.agent {
-                Some(agent) => self.agent_obstacle(job, agent, is_overdue),
-                None => {
-                    self.volume_obstacle(job, spec, key.index, is_overdue).or_else(|| job.shortage.describe())
+            None if !spec.is_bound_to_agents() && !spec.is_stateful() => {
+                job.describe_shortage(spec, &self.inventory)
+            }
+            None => {
+                let of_agent = match &instance.agent {
+                    Some(agent) => self.agent_obstacle(job, agent, is_overdue),
+                    None => self.volume_obstacle(job, spec, key.index, is_overdue),
+                };
+                match (job.quota_cause(spec, &self.inventory), of_agent) {
+                    (Some(cause), Some(of_agent)) => Some(format!("{cause}; {of_agent}")),
+                    (_, of_agent) => of_agent.or_else(|| job.describe_shortage(spec, &self.inventory)),
                 }
-            },
+            }
         };
         match shortage {
             Some(shortage) if instance.is_healthy() => Reason::Problem(format!(
@@ -185,6 +192,10 @@ impl Scheduler {
             None if instance.is_healthy() && stops_first => {
                 Reason::normal("the old task stops first when update.min_healthy allows it")
             }
+            None if is_overdue => Reason::Problem(format!(
+                "waiting for an offer to role '{}', but no agent has free resources for it; see 'mesos explain role'",
+                spec.role
+            )),
             None => Reason::Normal(format!(
                 "waiting for an offer to role '{}'; see 'mesos explain role'",
                 spec.role
@@ -256,8 +267,14 @@ impl Scheduler {
 
 fn describe(task: &Task, standing: Standing) -> (InstanceState, Reason) {
     let (state, reason) = describe_phase(task, standing);
-    match task.file_error() {
-        Some(error) if !task.is_stopping() => (state, Reason::Problem(error.to_owned())),
+    match task.problem() {
+        Some(problem) if !task.is_stopping() => (state, Reason::Problem(problem)),
+        None if task.awaits_edit && task.is_healthy() && task.edited_at.is_some() => {
+            (state, Reason::normal("its files have been edited; waiting for its next check"))
+        }
+        None if task.awaits_edit && task.is_healthy() => {
+            (state, Reason::normal("its files are being edited"))
+        }
         _ => (state, reason),
     }
 }

@@ -81,6 +81,7 @@ impl Scheduler {
             framework_id: self.state.identity.framework_id.clone(),
             disconnected: self.disconnected_since().map(|_| self.disconnection_cause().to_owned()),
             waiting: self.agent_wait(),
+            knows_features: self.inventory.knows_all_features(),
             ..ServerStatus::default()
         };
         for found in self.unclaimed.values().flat_map(|tasks| tasks.values()).filter(|found| found.is_live())

@@ -1,0 +1,160 @@
+//! Updates while checks fail, and updates that stop first or edit files.
+
+use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, Event, RolloutState, Volumes};
+use mesos_task_options::messages::OWN_INSTANCES;
+
+use crate::harness::{Condition, Harness};
+
+const RING: &str = "count = 3; role = 'r'; volumes = [{ path = 'data', size = 1 }]; update.parallel = 1; update.max_failures = 99";
+
+fn started(lines: &str) -> Harness {
+    let mut harness = Harness::new(&["a", "b", "c"]);
+    harness.cluster.has_executors = true;
+    for total in harness.cluster.agents.values_mut() {
+        *total += mesos_resources::Resources::parse("disk:1000", "*").unwrap();
+    }
+    harness.apply(lines).run(30);
+    harness
+}
+
+fn fail_checks(harness: &mut Harness, seconds: u64) {
+    harness.cluster.set_outage("job", true);
+    harness.run(seconds);
+    harness.cluster.set_outage("job", false);
+}
+
+#[test]
+fn tasks_whose_turn_has_not_come_outlast_an_outage() {
+    for check in ["readiness.command = 'a'", "health.command = 'a'"] {
+        let mut harness = started(&format!("{RING}; {check}; command = 'old'"));
+        harness.apply(&format!("{RING}; {check}; command = 'hang'")).run(10);
+        fail_checks(&mut harness, 60);
+        harness.run(70);
+        assert_eq!(harness.commands(), "hang old old", "{check}");
+    }
+}
+
+#[test]
+fn service_that_is_down_is_repaired_at_once() {
+    let mut harness = started(&format!("{RING}; readiness.command = 'a'; command = 'old'"));
+    harness.cluster.set_outage("job", true);
+    harness.run(30);
+    harness.apply(&format!("{RING}; readiness.command = 'a'; command = 'new'")).run(3);
+    assert_eq!(harness.commands(), "new new new");
+}
+
+#[test]
+fn instance_that_stops_first_never_runs_twice() {
+    let lines = "update.stop_first = true; ports.http = 0";
+    let mut harness = started(&format!("{lines}; command = 'old'"));
+    harness.apply(&format!("{lines}; command = 'new'"));
+    for second in 0..40 {
+        if second == 20 {
+            let agent = harness.placement();
+            harness.set(&agent, Condition::Deactivated).change(Change::Migrate { agents: vec![agent] });
+        }
+        harness.tick(&mut |harness, _| assert!(harness.tasks().len() <= 1));
+    }
+    assert_eq!((harness.commands().as_str(), harness.launches().len()), ("new", 3));
+}
+
+#[test]
+fn rollback_to_a_version_without_stop_first_never_runs_twice() {
+    for command in ["new", "hang"] {
+        let mut harness = started("health.command = 'a'; command = 'old'");
+        harness.apply(&format!("health.command = 'a'; command = '{command}'; update.stop_first = true"));
+        for second in 0..400 {
+            if second == 40 && command == "new" {
+                harness.change(Change::Rollback { version: None, volumes: Volumes::MustStay });
+            }
+            harness.tick(&mut |harness, _| assert!(harness.tasks().len() <= 1, "{command}"));
+        }
+        assert_eq!((harness.commands().as_str(), harness.launches().len()), ("old", 3));
+    }
+}
+
+#[test]
+fn edit_reaches_the_next_instance_only_after_a_check() {
+    let edited = |harness: &Harness| harness.status().instances.iter().filter(|row| row.version == 2).count();
+    for check in ["health", "readiness"] {
+        let lines = |text| {
+            format!(
+                "command = 'a'; count = 3; {check} = {{ command = 'a', interval = 60 }}; \
+                 files = [{{ path = 'f', template = '{text}', on_edit = 'SIGHUP' }}]"
+            )
+        };
+        let mut harness = started(&lines("one"));
+        harness.apply(&lines("two")).run(40);
+        harness.fail_over(0).run(60);
+        assert_eq!(edited(&harness), 1, "{check}");
+        harness.run(200);
+        assert_eq!((edited(&harness), harness.state()), (3, JobState::Running));
+    }
+}
+
+#[test]
+fn edit_keeps_the_tasks_through_canaries_and_a_rollback() {
+    let lines = |text| {
+        format!(
+            "command = 'a'; count = 3; update.canaries = 1; files = [{{ path = 'f', template = '{text}', on_edit = 'SIGHUP' }}]"
+        )
+    };
+    let versions =
+        |harness: &Harness| Vec::from_iter(harness.status().instances.iter().map(|row| row.version));
+    let mut harness = started(&lines("one"));
+    let tasks = harness.tasks();
+    harness.apply(&lines("two")).run(20);
+    assert_eq!((harness.state(), versions(&harness)), (JobState::AwaitingPromotion, vec![2, 1, 1]));
+    harness.fail_over(0).run(20);
+    harness.change(Change::Promote {}).run(30);
+    assert_eq!((harness.state(), versions(&harness)), (JobState::Running, vec![2; 3]));
+    harness.change(Change::Rollback { version: None, volumes: Volumes::MustStay }).run(30);
+    assert_eq!((harness.state(), versions(&harness)), (JobState::Running, vec![3; 3]));
+    assert_eq!(harness.tasks(), tasks);
+}
+
+#[test]
+fn edit_that_is_not_confirmed_fails() {
+    let lines =
+        |text| format!("command = 'a'; files = [{{ path = 'f', template = '{text}', on_edit = 'nothing' }}]");
+    let mut harness = started(&lines("one"));
+    harness.cluster.has_executors = false;
+    harness.apply(&lines("two")).run(310);
+    assert_ne!(harness.summary().rollout.state, RolloutState::Succeeded);
+    assert_eq!(harness.summary().version, 1);
+}
+
+#[test]
+fn first_members_get_a_complete_list() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.set("b", Condition::Deactivated);
+    let file = r#"files = [{ path = 'f', template = '{{ instances("p") }}', on_change = 'nothing' }]"#;
+    harness.apply(&format!("command = 'hang'; count = 2; ports.p = 0; {file}")).run(10);
+    assert_eq!((harness.tasks().len(), harness.cluster.messages.len()), (1, 0));
+    harness.set("b", Condition::Normal).run(10);
+    let lists = harness.cluster.messages.iter().map(|(_, list)| (list.job.as_str(), list.tasks.len()));
+    assert_eq!(std::collections::BTreeSet::from_iter(lists), [(OWN_INSTANCES, 2)].into());
+}
+
+#[test]
+fn version_with_a_restarting_sidecar_does_not_succeed() {
+    let mut harness = started("command = 'old'");
+    harness
+        .apply("command = 'new'; sidecars = [{ name = 'ship', command = 'a', restart_alone = true }]")
+        .run(2);
+    let task_id = format!("{}.ship", harness.tasks().pop().unwrap()).into();
+    let message = Some("it exited".to_owned());
+    let status = TaskStatus {
+        task_id,
+        state: TaskState::TaskRunning.into(),
+        healthy: Some(false),
+        message,
+        ..Default::default()
+    };
+    harness.send(Event::Update(Box::new(status))).run(320);
+    assert_eq!(harness.commands(), "old");
+    assert!(harness.error().contains("sidecar 'ship' is restarting: it exited"), "{}", harness.error());
+}
