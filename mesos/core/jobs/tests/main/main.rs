@@ -2,6 +2,7 @@
 
 mod canaries;
 mod discovery;
+mod door;
 mod file;
 mod groups;
 mod harness;
@@ -10,10 +11,12 @@ mod images;
 mod late_agents;
 mod placement;
 mod recovery;
+mod room;
 mod runs;
 mod services;
 mod simulation;
 mod stored;
 mod system;
+mod turns;
 mod upgrades;
 mod volumes;

@@ -1,11 +1,12 @@
 //! Operators and faults on the model cluster, with the rules checked at every step.
 
 mod actions;
+mod combined;
 mod rules;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use mesos_jobs::view::JobState;
+use mesos_jobs::view::{InstanceStatus, JobState};
 use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
 
@@ -28,6 +29,8 @@ const JOBS: [(&str, &str); 4] = [
 struct Simulation {
     harness: Harness,
     rules: Rules,
+    /// Present if the jobs use all features.
+    updates: Option<combined::UpdateRules>,
     random: Xoshiro256PlusPlus,
     backup: Option<Vec<Vec<u8>>>,
     /// What has happened, for the report of a failure.
@@ -35,6 +38,17 @@ struct Simulation {
 }
 
 impl Simulation {
+    fn new(seed: u64) -> Self {
+        Self {
+            harness: Harness::new(&AGENTS),
+            rules: Rules::default(),
+            updates: None,
+            random: Xoshiro256PlusPlus::seed_from_u64(seed),
+            backup: None,
+            history: Vec::new(),
+        }
+    }
+
     fn run(&mut self, seconds: u64) {
         for second in 0..seconds {
             self.harness.tick(&mut |harness, observation| {
@@ -47,11 +61,35 @@ impl Simulation {
                     }
                     None => {}
                 }
+                if let Some(updates) = &mut self.updates {
+                    updates.check(harness, observation.as_ref());
+                    // Rule G takes the place of the last part of rule A.
+                    self.rules.disturb();
+                }
                 self.rules.check(harness, observation);
             });
             // A report can become wrong while the scheduler does nothing.
             if second % 10 == 0 || !self.harness.cluster.is_subscribed {
+                if let Some(updates) = &mut self.updates {
+                    updates.check(&self.harness, None);
+                    self.rules.disturb();
+                }
                 self.rules.check(&self.harness, None);
+            }
+        }
+    }
+
+    fn report(&self) {
+        eprintln!("{}", self.history.join("\n"));
+        let Harness { scheduler, cluster, .. } = &self.harness;
+        for job in scheduler.list(&|_| true) {
+            eprintln!("  end: {}: version {}, {}, {:?}", job.name, job.version, job.state, job.rollout.error);
+            for row in scheduler.status(&job.name, &|_| true, cluster.now).unwrap().instances {
+                let InstanceStatus { index, version, state, task_id, hostname, reason, .. } = row;
+                eprintln!(
+                    "  end:   {}.{index} version {version}, {state}, {task_id:?} on {hostname:?}: {reason:?}",
+                    job.name
+                );
             }
         }
     }
@@ -85,20 +123,18 @@ impl Simulation {
 }
 
 fn simulate(seeds: std::ops::Range<u64>) {
+    sweep(seeds, Simulation::survive);
+}
+
+fn sweep(seeds: std::ops::Range<u64>, scenario: fn(&mut Simulation)) {
     let chosen = std::env::var("MESOS_TEST_SEED").ok().map(|seed| seed.parse().unwrap());
     let mut failed = Vec::new();
     for seed in chosen.map_or(seeds, |seed| seed..seed + 1) {
-        let mut simulation = Simulation {
-            harness: Harness::new(&AGENTS),
-            rules: Rules::default(),
-            random: Xoshiro256PlusPlus::seed_from_u64(seed),
-            backup: None,
-            history: Vec::new(),
-        };
-        if catch_unwind(AssertUnwindSafe(|| simulation.survive())).is_err() {
+        let mut simulation = Simulation::new(seed);
+        if catch_unwind(AssertUnwindSafe(|| scenario(&mut simulation))).is_err() {
             eprintln!("MESOS_TEST_SEED={seed} fails at second {}", simulation.harness.now().as_secs());
             if failed.is_empty() {
-                eprintln!("{}", simulation.history.join("\n"));
+                simulation.report();
             }
             failed.push(seed);
         }

@@ -3,6 +3,9 @@
 //! A task's command selects its behavior: `fail` and `finish` end at once, `crash` and `work` do so after six seconds,
 //! `hang` never becomes healthy, and `unpullable` cannot be launched. Of a task group, only the main task is modeled.
 
+mod checks;
+mod quota;
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
@@ -15,18 +18,20 @@ use mesos_api::v1::offer::operation::LaunchGroup;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{
-    AgentInfo, Attribute, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus, resource,
-    value,
+    AgentInfo, Attribute, Filters, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus,
+    resource, value,
 };
 use mesos_jobs::{ClusterView, Event, InventoryError, Scope};
 use mesos_resources::Resources;
 use mesos_task_options::features::Feature;
 use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL};
 use mesos_task_options::messages::Service;
+use rand::SeedableRng;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::seq::SliceRandom;
 use stout::Time;
 
 const RUN_TIME: Duration = Duration::from_secs(6);
-const FILTER_TIME: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Condition {
@@ -58,7 +63,15 @@ pub(crate) enum Observation {
 
 pub(crate) struct Running {
     pub(crate) info: TaskInfo,
+    role: String,
+    resources: Resources,
     started: Time,
+    /// Whether its health or readiness check fails.
+    is_lapsing: bool,
+    /// When it ends, if it is being killed.
+    killed_at: Option<Time>,
+    /// What its executor has received.
+    hashes: BTreeMap<String, u64>,
 }
 
 impl Running {
@@ -67,11 +80,15 @@ impl Running {
     }
 
     pub(crate) fn is_healthy(&self) -> bool {
-        self.command() != "hang"
+        self.command() != "hang" && !self.is_lapsing && self.killed_at.is_none()
     }
 
     fn state(&self) -> TaskState {
-        if self.is_healthy() { TaskState::TaskRunning } else { TaskState::TaskStarting }
+        match self.command() {
+            _ if self.killed_at.is_some() => TaskState::TaskKilling,
+            "hang" => TaskState::TaskStarting,
+            _ => TaskState::TaskRunning,
+        }
     }
 }
 
@@ -98,6 +115,10 @@ pub(crate) struct Model {
     pub(crate) revived: BTreeSet<String>,
     /// The declined resources by agent and role, and when they are offered again.
     filters: BTreeMap<(String, String), (Resources, Time)>,
+    /// The resources of each outstanding offer.
+    offered: BTreeMap<String, Resources>,
+    /// The tasks and quotas with which there was last nothing to offer. This only saves time.
+    without_offers: Option<(usize, usize, BTreeMap<String, u32>, u32)>,
     framework: Option<FrameworkInfo>,
     pub(crate) frameworks_created: usize,
     /// The framework of a connection that follows the master.
@@ -113,6 +134,16 @@ pub(crate) struct Model {
     /// Until when the master says that its restored registry may lack agents.
     pub(crate) incomplete_until: Time,
     pub(crate) inventory_requests: Vec<Scope>,
+    /// Whether statuses have the results of checks, and executors confirm their messages.
+    pub(crate) has_executors: bool,
+    /// Since when the checks of each job fail.
+    outages: BTreeMap<String, Time>,
+    /// How long a task takes to end after a kill.
+    pub(crate) kill_delay: Duration,
+    /// The limit of each role, in tenths of a CPU.
+    pub(crate) limits: BTreeMap<String, u32>,
+    /// What is guaranteed to a role that runs nothing, in the same unit.
+    pub(crate) idle_guarantee: u32,
     /// The terminal updates that wait for a subscription or for their agent.
     undelivered: Vec<TaskStatus>,
     pub(crate) events: VecDeque<Event>,
@@ -142,6 +173,7 @@ impl Model {
     pub(crate) fn set_condition(&mut self, agent: &str, condition: Condition) {
         let before = self.conditions.insert(agent.to_owned(), condition).unwrap_or_default();
         self.filters.retain(|(filtered, _), _| filtered != agent);
+        self.without_offers = None;
         let has_returned =
             condition.is_registered() && matches!(before, Condition::Unreachable | Condition::Unknown);
         for id in self.tasks_on(agent) {
@@ -218,7 +250,7 @@ impl Model {
     }
 
     fn send_status(&mut self, task: &str, agent: &str, state: TaskState, reason: Option<Reason>) {
-        let status = TaskStatus {
+        let mut status = TaskStatus {
             task_id: task.into(),
             labels: self.digest_label(task).filter(|_| reason.is_none()),
             agent_id: Some(agent.into()),
@@ -226,6 +258,7 @@ impl Model {
             reason: reason.map(Into::into),
             ..TaskStatus::default()
         };
+        self.add_check_results(&mut status);
         let is_from_agent = state.is_terminal() && reason != Some(Reason::Reconciliation);
         if is_from_agent && (!self.is_subscribed || !self.condition(agent).is_registered()) {
             self.undelivered.push(status);
@@ -260,6 +293,7 @@ impl Model {
                 status.reason.map(|_| status.reason()),
             );
         }
+        self.end_stopped_tasks();
         let due = self.tasks.iter().filter(|(_, task)| task.started + RUN_TIME <= self.now);
         let ends: Vec<_> = due
             .filter_map(|(id, task)| match task.command() {
@@ -273,53 +307,79 @@ impl Model {
         }
     }
 
-    fn free(&self, agent: &str, role: &str) -> Resources {
+    pub(crate) fn free(&self, agent: &str, role: &str) -> Resources {
         let tasks = self.tasks.values().filter(|task| task.info.agent_id.value == agent);
-        let used = Resources::from_protos(tasks.flat_map(|task| task.info.resources.clone())).unwrap();
-        (&self.agents[agent] - &used).reservable_to(role)
+        let mut free = self.agents[agent].reservable_to(role);
+        tasks.for_each(|task| free -= &task.resources);
+        free
     }
 
     /// Offers each agent to one role. The roles take turns, and a full agent is not offered.
     pub(super) fn offer(&mut self) {
+        let situation = (self.launches.len(), self.ends.len(), self.limits.clone(), self.idle_guarantee);
+        let is_filtered = |agent: &String, role: &String| {
+            self.filters.get(&(agent.clone(), role.clone())).is_some_and(|(_, until)| self.now < *until)
+        };
+        let are_all_filtered =
+            self.agents.keys().all(|agent| self.revived.iter().all(|role| is_filtered(agent, role)));
+        if self.has_executors && are_all_filtered && self.without_offers.as_ref() == Some(&situation) {
+            return;
+        }
         let mut roles: Vec<_> = self.revived.iter().filter(|_| self.is_subscribed).collect();
         let turn = self.now.as_secs() as usize % roles.len().max(1);
         roles.rotate_left(turn);
         let mut offers = Vec::new();
-        for agent in self.agents.keys() {
+        let mut agents = Vec::from_iter(self.agents.keys());
+        if self.has_quota() {
+            // Like the allocator, it gives what a quota allows to any agent first.
+            agents.shuffle(&mut Xoshiro256PlusPlus::seed_from_u64(self.now.as_secs() as u64));
+        }
+        for agent in agents {
             if !matches!(self.condition(agent), Condition::Normal | Condition::DiskFull) {
                 continue;
             }
             let is_wanted = |role: &&&String| {
-                let free = self.free(agent, role);
+                let free = self.offerable(agent, role, &offers);
                 let filter = self.filters.get(&(agent.clone(), role.to_string()));
                 let is_filtered =
                     filter.is_some_and(|(declined, until)| self.now < *until && declined.contains(&free));
                 !is_filtered && free.iter().any(|resource| resource.name().as_str() == "mem")
             };
-            offers.extend(roles.iter().find(is_wanted).map(|role| Offer {
+            let offer = roles.iter().find(is_wanted).map(|role| Offer {
                 id: format!("{agent} {role}").into(),
                 agent_id: agent.as_str().into(),
                 hostname: hostname(agent),
                 attributes: attributes(agent),
-                resources: self.free(agent, role).to_protos(),
+                resources: self.offerable(agent, role, &offers).to_protos(),
                 allocation_info: Some(resource::AllocationInfo { role: Some(role.to_string()) }),
                 ..Offer::default()
-            }));
+            });
+            offers.extend(offer);
+        }
+        self.without_offers = offers.is_empty().then_some(situation);
+        for offer in &offers {
+            self.offered
+                .insert(offer.id.value.clone(), Resources::from_protos(offer.resources.clone()).unwrap());
         }
         if !offers.is_empty() {
             self.events.push_back(Event::Offers(offers));
         }
     }
 
-    fn filter(&mut self, offer: &str) {
+    fn filter(&mut self, offer: &str, filters: Option<Filters>) {
+        let until = self.now + Duration::from_secs_f64(filters.unwrap().refuse_seconds());
         let (agent, role) = offer.split_once(' ').unwrap();
-        self.filters
-            .insert((agent.to_owned(), role.to_owned()), (self.free(agent, role), self.now + FILTER_TIME));
+        let offered = self.offered.remove(offer).unwrap_or_else(|| self.free(agent, role));
+        // What an accepted offer leaves is less than what is free, if a quota has reduced it.
+        let free = self.free(agent, role);
+        let declined = &free - &(&free - &offered);
+        self.filters.insert((agent.to_owned(), role.to_owned()), (declined, until));
     }
 
     pub(super) fn observations(&self, call: &Call) -> Vec<Observation> {
         let operations = call.accept.iter().flat_map(|accept| &accept.operations);
-        let tasks = operations.flat_map(|it| &it.launch).flat_map(|launch| &launch.task_infos);
+        let groups = operations.clone().flat_map(|it| &it.launch_group).map(|it| &it.task_group.tasks[0]);
+        let tasks = operations.flat_map(|it| &it.launch).flat_map(|launch| &launch.task_infos).chain(groups);
         let launches = tasks.map(|task| Observation::Launch(Box::new(task.clone())));
         let kills = call.kill.iter().map(|kill| Observation::Kill(kill.task_id.value.clone()));
         launches.chain(kills).filter(|_| self.is_subscribed).collect()
@@ -336,17 +396,18 @@ impl Model {
         for role in call.suppress.unwrap_or_default().roles {
             self.revived.remove(&role);
         }
-        for offer in call.decline.unwrap_or_default().offer_ids {
-            self.filter(&offer.value);
+        let decline = call.decline.unwrap_or_default();
+        for offer in decline.offer_ids {
+            self.filter(&offer.value, decline.filters);
         }
         if let Some(kill) = call.kill {
             let agent = kill.agent_id.unwrap_or_default().value;
             if self.condition(&agent).is_registered() {
-                self.end_task(&kill.task_id.value, TaskState::TaskKilled, None);
+                self.kill(&kill.task_id.value);
             }
         }
         if let Some(message) = call.message {
-            self.messages.push((message.executor_id.value, Service::decode(&message.data).unwrap()));
+            self.deliver(message.executor_id.value, &message.data);
         }
         if let Some(reconcile) = call.reconcile {
             self.reconcile(reconcile);
@@ -377,7 +438,7 @@ impl Model {
 
     fn accept(&mut self, accept: call::Accept) {
         let offer = &accept.offer_ids[0].value;
-        let (agent, _) = offer.split_once(' ').unwrap();
+        let (agent, role) = offer.split_once(' ').unwrap();
         let mut tasks = Vec::new();
         for operation in accept.operations {
             let total = self.agents.get_mut(agent).unwrap();
@@ -397,9 +458,19 @@ impl Model {
         for info in &tasks {
             let id = info.task_id.value.clone();
             assert!(!self.tasks.contains_key(&id) && !self.ends.contains_key(&id), "{id} was launched twice");
-            self.tasks.insert(id, Running { info: info.clone(), started: self.now });
+            let is_lapsing = self.fails_checks(info);
+            let task = Running {
+                info: info.clone(),
+                role: role.to_owned(),
+                resources: Resources::from_protos(info.resources.clone()).unwrap(),
+                started: self.now,
+                is_lapsing,
+                killed_at: None,
+                hashes: BTreeMap::new(),
+            };
+            self.tasks.insert(id, task);
         }
-        self.filter(offer);
+        self.filter(offer, accept.filters);
         for info in tasks {
             self.start(&info.task_id.value, agent);
             self.launches.push((self.now.as_secs(), info));
@@ -433,6 +504,7 @@ impl Model {
 
     fn directory(&self) -> AgentDirectory {
         let mut directory = AgentDirectory::default();
+        directory.quota_usage = self.quota_usage();
         directory.may_be_incomplete = Some(self.now < self.incomplete_until);
         for name in self.agents.keys() {
             let mut agent = agent_directory::Agent::default();
@@ -480,7 +552,7 @@ impl Model {
             }
         }
         let mut tasks = GetTasks::default();
-        for task in self.tasks.values() {
+        for task in self.tasks.values().filter(|_| scope != Scope::Agents) {
             match self.condition(&task.info.agent_id.value) {
                 Condition::Absent | Condition::Unknown => {}
                 Condition::Unreachable => {
@@ -489,7 +561,8 @@ impl Model {
                 _ => tasks.tasks.push(listed(&task.info, task.state())),
             }
         }
-        tasks.completed_tasks.extend(self.completed.iter().map(|(info, state)| listed(info, *state)));
+        let completed = self.completed.iter().filter(|_| scope != Scope::Agents);
+        tasks.completed_tasks.extend(completed.map(|(info, state)| listed(info, *state)));
         let framework = self.framework.clone().filter(|_| !self.is_framework_hidden).map(|framework_info| {
             get_frameworks::Framework { framework_info, connected: self.is_subscribed, ..Default::default() }
         });

@@ -55,12 +55,15 @@ impl Simulation {
         self.run(seconds);
     }
 
-    fn note(&mut self, text: &str) {
+    pub(super) fn note(&mut self, text: &str) {
         self.history.push(format!("{:>5}: {text}", self.harness.now().as_secs()));
         self.rules.disturb();
+        if let Some(updates) = &mut self.updates {
+            updates.disturb(&self.harness, None);
+        }
     }
 
-    fn agent(&mut self) -> &'static str {
+    pub(super) fn agent(&mut self) -> &'static str {
         AGENTS.choose(&mut self.random).unwrap()
     }
 
@@ -137,7 +140,7 @@ impl Simulation {
     }
 
     /// Releases an instance whose agent is unreachable.
-    fn release(&mut self) {
+    pub(super) fn release(&mut self) {
         let instance = self.random.random_range(0..2);
         let is_cut_off = self
             .rules
@@ -169,7 +172,7 @@ impl Simulation {
     }
 
     /// Does what `mesos maintenance drain --migrate` does.
-    fn drain(&mut self) {
+    pub(super) fn drain(&mut self) {
         let agent = self.agent();
         if !self.harness.cluster.condition(agent).is_registered() {
             return;
@@ -185,7 +188,7 @@ impl Simulation {
         }
     }
 
-    fn partition_agent(&mut self) {
+    pub(super) fn partition_agent(&mut self) {
         let agent = self.agent();
         self.set(agent, Condition::Unreachable);
     }
@@ -207,19 +210,19 @@ impl Simulation {
         }
     }
 
-    fn fill_disk(&mut self) {
+    pub(super) fn fill_disk(&mut self) {
         let agent = self.agent();
         self.set(agent, Condition::DiskFull);
     }
 
-    fn kill_task(&mut self) {
+    pub(super) fn kill_task(&mut self) {
         if let Some(task) = self.harness.tasks().choose(&mut self.random).cloned() {
             self.note(&format!("{task} fails"));
             self.harness.end_task(&task, TaskState::TaskFailed);
         }
     }
 
-    fn fail_server(&mut self) {
+    pub(super) fn fail_server(&mut self) {
         self.note("the job server fails over");
         let downtime = self.random.random_range(0..30);
         self.harness.fail_over(downtime);
@@ -227,7 +230,7 @@ impl Simulation {
     }
 
     /// Replaces the master after an outage. An agent may die with it.
-    fn fail_master(&mut self) {
+    pub(super) fn fail_master(&mut self) {
         self.note("the master fails");
         self.harness.cluster.is_down = true;
         self.harness.cluster.fail_over();
@@ -300,7 +303,7 @@ impl Simulation {
         }
     }
 
-    fn return_agent(&mut self) {
+    pub(super) fn return_agent(&mut self) {
         let agent = self.agent();
         self.set(agent, Condition::Normal);
     }

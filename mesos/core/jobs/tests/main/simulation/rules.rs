@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use mesos_api::v1::{TaskInfo, TaskState};
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceState, JobState, Status};
+use mesos_jobs::view::{InstanceState, JobState, Status, Summary};
 use mesos_jobs::{RolloutState, RunState};
 use stout::Time;
 
@@ -17,10 +17,12 @@ const SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a subscribed server may take a dead task for healthy.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(80);
 
-/// A job's name and an instance's index.
-type InstanceName = (String, u32);
+const RECHECK_INTERVAL: Duration = Duration::from_secs(60);
 
-fn instance_of(task: &str) -> InstanceName {
+/// A job's name and an instance's index.
+pub(super) type InstanceName = (String, u32);
+
+pub(super) fn instance_of(task: &str) -> InstanceName {
     let mut parts = task.split('.');
     (parts.next().unwrap().to_owned(), parts.next().unwrap().parse().unwrap())
 }
@@ -45,6 +47,8 @@ pub(super) struct Rules {
     unsubscribed_at: Time,
     /// The agents that have been absent since the log was restored or lost.
     awaited_agents: BTreeSet<String>,
+    /// If set, the status of a job is read only when its summary changes, or after a while.
+    pub(super) checked_summaries: Option<BTreeMap<String, (Summary, Time)>>,
 }
 
 impl Rules {
@@ -77,6 +81,10 @@ impl Rules {
 
     pub(super) fn allow_new_data(&mut self, harness: &Harness, index: u32) {
         self.released.extend(self.data.remove(&index));
+        self.allow_stop_of_instance(harness, index);
+    }
+
+    pub(super) fn allow_stop_of_instance(&mut self, harness: &Harness, index: u32) {
         self.doomed
             .extend(harness.tasks().into_iter().filter(|task| instance_of(task) == ("db".to_owned(), index)));
     }
@@ -136,6 +144,10 @@ impl Rules {
         else {
             panic!("rule A: {id} is stopped, and its job is unknown");
         };
+        if spec.kind == Kind::System {
+            // Its count follows the agents.
+            return;
+        }
         let others =
             harness.cluster.visible_tasks().filter(|task| task.is_healthy() && task.info.task_id.value != id);
         let others = others.map(|task| instance_of(&task.info.task_id.value));
@@ -175,6 +187,10 @@ impl Rules {
         else {
             return;
         };
+        if variable(task, "RELEASE").is_some() {
+            // Its runs have several instances, retries and requests.
+            return;
+        }
         let known = self.run_numbers.entry(number.to_owned()).or_insert_with(|| time.to_owned());
         assert_eq!(known, time, "recovery: run number {number} is used twice");
         if harness.cluster.condition(&task.agent_id.value) != crate::harness::Condition::DiskFull {
@@ -191,8 +207,17 @@ impl Rules {
             self.unsubscribed_at = now;
         }
         for job in harness.scheduler.list(&|_| true) {
+            self.doom_removed_instances(harness, &job);
+            if let Some(checked) = &mut self.checked_summaries {
+                if checked
+                    .get(&job.name)
+                    .is_some_and(|(summary, at)| *summary == job && now < *at + RECHECK_INTERVAL)
+                {
+                    continue;
+                }
+                checked.insert(job.name.clone(), (job.clone(), now));
+            }
             let status = harness.scheduler.status(&job.name, &|_| true, now).unwrap();
-            self.doom_removed_instances(harness, &status);
             self.check_success(harness, &status);
             self.check_health(harness, &status);
             check_causes(harness, &status);
@@ -200,11 +225,13 @@ impl Rules {
     }
 
     /// A task that is scaled away while it is unreachable has no instance to return to.
-    fn doom_removed_instances(&mut self, harness: &Harness, Status { summary, .. }: &Status) {
+    fn doom_removed_instances(&mut self, harness: &Harness, summary: &Summary) {
         for (id, task) in &harness.cluster.tasks {
+            if harness.cluster.condition(&task.info.agent_id.value).is_registered() {
+                continue;
+            }
             let (job, index) = instance_of(id);
-            let is_visible = harness.cluster.condition(&task.info.agent_id.value).is_registered();
-            if !is_visible && job == summary.name && index >= summary.count {
+            if job == summary.name && (index >= summary.count || summary.kind == Kind::System) {
                 self.doomed.insert(id.clone());
             }
         }
@@ -227,6 +254,9 @@ impl Rules {
             .filter(|task| instance_of(&task.info.task_id.value).0 == summary.name);
         let working =
             own.filter(|task| task.command() == "serve" && spec.command.as_deref() == Some("serve")).count();
+        if spec.command.is_none() {
+            return;
+        }
         assert!(working >= summary.count as usize, "rule C: {} succeeds with {working} tasks", summary.name);
     }
 
@@ -254,13 +284,13 @@ fn check_causes(harness: &Harness, Status { summary, instances, .. }: &Status) {
     if matches!(rollout.state, RolloutState::Failed | RolloutState::RollingBack | RolloutState::RolledBack) {
         let error = rollout.error.as_deref().unwrap_or_default();
         assert!(
-            error.contains(": "),
+            error.contains(": ") || !summary.kind.is_service() && error.starts_with("TASK_"),
             "rule D: the rollout of {} fails without a cause: {error}",
             summary.name
         );
         assert!(rollout.failures == 0 || rollout.failed_task.is_some(), "rule D: {error} names no task");
     }
-    if let Some(failed) = &rollout.failed_task {
+    if let Some(failed) = rollout.failed_task.as_ref().filter(|_| summary.kind.is_service()) {
         let end = harness.cluster.ends.get(&failed.task_id).map(|(state, _)| *state);
         assert_eq!(end, Some(TaskState::TaskFailed), "rule D: {failed:?} has not failed");
     }
