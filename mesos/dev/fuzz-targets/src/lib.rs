@@ -7,6 +7,7 @@
 mod access;
 mod files;
 mod messages;
+mod shapes;
 mod text;
 
 use std::sync::LazyLock;
@@ -17,13 +18,17 @@ use tokio::runtime::{Builder, Runtime};
 pub type Feed = fn(&[u8]);
 
 /// The targets, by the name of their corpus directory.
-pub const TARGETS: [(&str, Feed); 13] = [
+pub const TARGETS: [(&str, Feed); 17] = [
     ("json", messages::json),
     ("protobuf", messages::protobuf),
     ("flags", text::flags),
     ("resources", text::resources),
     ("images", text::images),
     ("jobs", text::jobs),
+    ("job-shapes", shapes::job_files),
+    ("templates", shapes::templates),
+    ("imports", shapes::imports),
+    ("dns", shapes::dns),
     ("acls", access::acls),
     ("jwt", access::jwt),
     ("cram-md5", access::cram_md5),
@@ -33,35 +38,8 @@ pub const TARGETS: [(&str, Feed); 13] = [
     ("archives", files::archives),
 ];
 
+/// The targets that build an input of up to its size limit from their bytes. `tests/shapes.rs` caps their memory.
+pub const STRUCTURED: [&str; 4] = ["job-shapes", "templates", "imports", "dns"];
+
 static RUNTIME: LazyLock<Runtime> =
     LazyLock::new(|| Builder::new_current_thread().enable_all().build().expect("a runtime"));
-
-#[cfg(test)]
-mod tests {
-    use rand::rngs::Xoshiro256PlusPlus;
-    use rand::{RngExt, SeedableRng};
-
-    #[test]
-    fn invariants_hold_for_the_corpus_and_its_mutations() {
-        for (target, feed) in super::TARGETS {
-            for entry in std::fs::read_dir(format!("{}/corpus/{target}", env!("CARGO_MANIFEST_DIR"))).unwrap()
-            {
-                let path = entry.unwrap().path();
-                for seed in 0..50 {
-                    let (mut bytes, mut rng) =
-                        (std::fs::read(&path).unwrap(), Xoshiro256PlusPlus::seed_from_u64(seed));
-                    for _ in 0..seed.min(2) {
-                        let start = rng.random_range(0..=bytes.len());
-                        let end = bytes.len().min(start + rng.random_range(0..3));
-                        bytes.splice(start..end, [rng.random()]);
-                    }
-                    assert!(
-                        std::panic::catch_unwind(|| feed(&bytes)).is_ok(),
-                        "{} with seed {seed}",
-                        path.display()
-                    );
-                }
-            }
-        }
-    }
-}
