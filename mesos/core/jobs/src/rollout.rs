@@ -171,7 +171,7 @@ impl Job {
         let mut deadline = self.progress.since + update.timeout.0;
         if deadline <= step.now && self.count_healthy_updated_instances() > ready as usize {
             // A task that has got its room at the last moment is about to be ready.
-            deadline = deadline + update.healthy_for.0;
+            deadline += update.healthy_for.0;
         }
         // Tasks that are healthy need only time, so they do not count as a lack of progress.
         let is_stuck = || {

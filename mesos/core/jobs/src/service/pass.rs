@@ -212,6 +212,7 @@ impl Pass {
 
     pub(super) fn decide(&self, instance: &Instance, stage: Stage, has_free_slot: bool) -> Decision {
         let may_begin = !self.is_halted && !self.is_holding;
+        let may_take_slot = may_begin && has_free_slot;
         match stage {
             Stage::Ready => Decision::Retire,
             Stage::Starting => Decision::Keep,
@@ -219,7 +220,7 @@ impl Pass {
             _ if instance.running_tasks().any(|task| self.may_stay(task)) => Decision::Keep,
             Stage::PassedOver if may_begin && self.must_fall_back(instance) => Decision::Repair,
             Stage::PassedOver | Stage::Updating => Decision::Start,
-            Stage::Broken if !instance.has_running_task() && !(may_begin && has_free_slot) => Decision::Start,
+            Stage::Broken if !instance.has_running_task() && !may_take_slot => Decision::Start,
             Stage::Broken | Stage::Queued if has_free_slot => Decision::BeginTurn,
             Stage::Broken if self.was_down => Decision::Repair,
             Stage::Broken | Stage::Queued => Decision::Keep,

@@ -12,7 +12,7 @@ import { isOnMaster, isService, progress, request, stateBadge, zonedTime } from 
  *   agent_id: ?string, previous_agent_id: ?string, previous_task_id: ?string, hostname: ?string, ports: Record<string, number>,
  *   is_group?: boolean, previous_is_group?: boolean}} Instance
  * @typedef {{command: ?string, args: string[], image: ?string, user: string, role: string,
- *   resources: {cpus: number, mem: string}, schedule: ?{cron: string, time_zone: ?string}}} Spec
+ *   resources: {cpus: number, mem: string}, schedule: ?{cron: string, every: ?string, time_zone: ?string}}} Spec
  * @typedef {{summary: Summary, spec: Spec, framework_id: string, master: ?string, warning: ?string,
  *   versions: number[], instances: Instance[],
  *   runs: {number: number, time: number, state: string}[]}} Status

@@ -245,11 +245,11 @@ impl Operator<'_> {
     /// Moves services off an agent, and selects or gives up the volume of an instance without a task.
     fn move_data(&mut self) {
         let instance = self.simulation.random.random_range(0..2);
-        if let Some(agent) = self.simulation.rules.home_of(instance).map(str::to_owned) {
-            if self.change("db", Change::Pin { instance, agent }, &instance.to_string()) {
-                self.simulation.rules.allow_stop_of_instance(&self.simulation.harness, instance);
-                self.rules().forget_task("db", instance);
-            }
+        if let Some(agent) = self.simulation.rules.home_of(instance).map(str::to_owned)
+            && self.change("db", Change::Pin { instance, agent }, &instance.to_string())
+        {
+            self.simulation.rules.allow_stop_of_instance(&self.simulation.harness, instance);
+            self.rules().forget_task("db", instance);
         }
         let agents = vec![self.simulation.agent().to_owned()];
         self.change("filler", Change::Migrate { agents: agents.clone() }, &agents[0]);

@@ -272,7 +272,8 @@ pub(super) fn check_rest(harness: &Harness, status: &Status, home: impl Fn(u32) 
         let is_true = if has_room {
             problem.contains("quota")
         } else {
-            !problem.is_empty() && !(is_allowed && problem.contains("quota"))
+            let blames_quota_wrongly = is_allowed && problem.contains("quota");
+            !problem.is_empty() && !blames_quota_wrongly
         };
         assert!(is_true, "rule I: instance {} of {} gives a wrong reason: {row:?}", row.index, spec.name);
     }
