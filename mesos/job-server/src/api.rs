@@ -12,7 +12,7 @@ use mesos_daemon::requests::{self, Audit};
 use mesos_daemon::security::effective_flags;
 use mesos_daemon::webui;
 use mesos_jobs::spec::FILE_BYTES_MAX;
-use mesos_jobs::view::Endpoint;
+use mesos_jobs::view::{Endpoint, Status};
 use mesos_jobs::{Change, Error, ErrorCode, Permission, Scheduler, Spec, Volumes};
 use serde_json::{Value, json};
 use stout::Time;
@@ -179,7 +179,7 @@ impl Api {
     async fn status(self, request: Request) -> Outcome {
         let name = parameter(&request, "name");
         let status = self.read(&request, VIEW, move |jobs, visible, now| jobs.status(&name, visible, now));
-        respond(&request, status.await?)
+        respond(&request, status.await?.map(Status::with_released_spec))
     }
 
     async fn run(self, request: Request) -> Outcome {

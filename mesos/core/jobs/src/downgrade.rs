@@ -8,8 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::header::Header;
-use crate::spec::{File, Kind, Network, Promotion, Protocol, Source, Spec, Volume};
+use crate::spec::{File, Kind, Network, OnChange, Promotion, Protocol, Source, Spec, Volume};
 use crate::state::{Entry, Record, State};
+use crate::view::Status;
 
 /// A release with a job server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,6 +51,33 @@ impl Spec {
             ("schedule.every", self.schedule.as_ref().is_some_and(|schedule| schedule.every.is_some())),
         ]);
         [of_server, self.executor_keys_of_0_1_3()].concat()
+    }
+
+    /// Returns it without the keys that the clients of release 0.1.2 refuse.
+    pub(crate) fn for_released_clients(&self) -> Self {
+        let mut spec = self.clone();
+        spec.priority = 0;
+        spec.update.stop_first = false;
+        if let Some(health) = &mut spec.health {
+            health.args.clear();
+        }
+        if let Some(readiness) = &mut spec.readiness {
+            readiness.args.clear();
+        }
+        if let Some(schedule) = &mut spec.schedule
+            && let Some(interval) = schedule.every.take()
+        {
+            schedule.cron = format!("@every {}", stout::duration::format(interval.0));
+        }
+        for file in &mut spec.files {
+            file.mode = None;
+            file.literal = false;
+            file.on_edit = OnChange::Restart;
+        }
+        for sidecar in &mut spec.sidecars {
+            sidecar.restart_alone = false;
+        }
+        spec
     }
 
     /// Returns those of them that an earlier executor lacks too.
@@ -173,5 +201,25 @@ impl State {
             are_superseded |= self.newer_records.replace(&name, release.unwrap_or(Release::V0_1_1));
         }
         are_superseded
+    }
+}
+
+impl Status {
+    /// Returns the form for the API. Released clients refuse an unknown key in `spec`, and would then drain an agent
+    /// without regard to any job.
+    pub fn with_released_spec(mut self) -> Self {
+        let released = self.spec.for_released_clients();
+        if released != self.spec {
+            self.full_spec = Some(std::mem::replace(&mut self.spec, released));
+        }
+        self
+    }
+
+    /// Reverses [`with_released_spec`](Self::with_released_spec).
+    pub fn with_full_spec(mut self) -> Self {
+        if let Some(spec) = self.full_spec.take() {
+            self.spec = spec;
+        }
+        self
     }
 }

@@ -189,8 +189,11 @@ impl std::fmt::Display for AgentWait {
 pub struct Status {
     /// The overview.
     pub summary: Summary,
-    /// The current definition, with secrets masked.
+    /// The current definition, with secrets masked. In the API, it has only the keys of release 0.1.2.
     pub spec: Spec,
+    /// The whole definition, if `spec` lacks some of its keys.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub full_spec: Option<Spec>,
     /// The versions that can be restored.
     pub versions: Vec<u64>,
     /// The digests to which the tags of the current version have been resolved.

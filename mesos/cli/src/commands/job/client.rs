@@ -44,7 +44,7 @@ impl Client {
     }
 
     pub(super) async fn status(&self, job: &str) -> Result<Status> {
-        self.get(&format!("jobs/{}", encode(job))).await
+        self.get(&format!("jobs/{}", encode(job))).await.map(Status::with_full_spec)
     }
 
     pub(super) async fn run(&self, job: &str, number: u64) -> Result<Vec<InstanceStatus>> {

@@ -42,6 +42,7 @@ impl Scheduler {
         Ok(Status {
             summary: self.summary(job),
             spec: job.spec().redacted(),
+            full_spec: None,
             versions,
             used_by: self.users_of(name, visible).map(|user| user.name.clone()).collect(),
             digests: digests.filter_map(|(image, digest)| Some((image.clone(), digest.clone()?))).collect(),

@@ -13,7 +13,7 @@ import { isOnMaster, isService, progress, request, stateBadge, zonedTime } from 
  *   is_group?: boolean, previous_is_group?: boolean}} Instance
  * @typedef {{command: ?string, args: string[], image: ?string, user: string, role: string,
  *   resources: {cpus: number, mem: string}, schedule: ?{cron: string, every: ?string, time_zone: ?string}}} Spec
- * @typedef {{summary: Summary, spec: Spec, framework_id: string, master: ?string, warning: ?string,
+ * @typedef {{summary: Summary, spec: Spec, full_spec?: Spec, framework_id: string, master: ?string, warning: ?string,
  *   versions: number[], instances: Instance[],
  *   runs: {number: number, time: number, state: string}[]}} Status
  */
@@ -105,7 +105,8 @@ function instanceTable(status, signal) {
 }
 
 /** @type {(status: Status) => Element} */
-function details({ summary, spec, runs }) {
+function details({ summary, spec: releasedSpec, full_spec: fullSpec, runs }) {
+  const spec = fullSpec ?? releasedSpec;
   const command = spec.command ?? spec.args.join(' ');
   const zone = spec.schedule ? spec.schedule.time_zone ?? 'UTC' : undefined;
   return h('div', { class: 'cards two' },

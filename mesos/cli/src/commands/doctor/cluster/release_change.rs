@@ -150,8 +150,8 @@ impl Facts {
         for job in client.get::<Vec<Value>>("jobs").await? {
             let name = job["name"].as_str().unwrap_or_default();
             let status: Value = client.get(&format!("jobs/{}", encode(name))).await?;
-            let spec =
-                serde_json::from_value::<Spec>(status["spec"].clone()).map_err(|error| error.to_string());
+            let definition = status.get("full_spec").unwrap_or(&status["spec"]);
+            let spec = serde_json::from_value::<Spec>(definition.clone()).map_err(|error| error.to_string());
             let checked =
                 spec.and_then(|spec| spec.validate().map(|()| spec.warnings()).map_err(|it| it.to_string()));
             self.job_problems.insert(name.to_owned(), checked);
