@@ -36,6 +36,8 @@ struct Waiting {
     unbound: u32,
     /// How many can run on only one.
     by_agent: BTreeMap<String, u32>,
+    /// What those whose old task stops first need on its agent, beyond what that task has.
+    growth: BTreeMap<String, Amounts>,
 }
 
 impl Job {
@@ -46,7 +48,14 @@ impl Job {
     fn waiting(&self) -> Waiting {
         let mut waiting = Waiting::default();
         for (key, instance) in self.instances.iter().filter(|(_, it)| it.pending_since().is_some()) {
-            if instance.room.is_some() || self.has_exclusive_task(*key, self.spec()) {
+            if self.has_exclusive_task(*key, self.spec()) {
+                for task in instance.running_tasks().filter(|_| self.spec().is_bound_to_agents()) {
+                    let growth = Amounts::of_spec(self.spec()).beyond(Amounts::of_task(task));
+                    waiting.growth.insert(task.agent.clone(), growth);
+                }
+                continue;
+            }
+            if instance.room.is_some() {
                 continue;
             }
             match instance.agent.as_ref().or(self.pin(key.index).map(|pin| &pin.agent)) {
@@ -84,7 +93,9 @@ impl Job {
             let bound = waiting.by_agent.get(&offered.agent).copied().unwrap_or(0);
             let count = offered.earmark(needs, allowed.min(bound + waiting.unbound));
             waiting.unbound -= count.saturating_sub(bound);
-            if count > 0 {
+            let growth = waiting.growth.get(&offered.agent).filter(|growth| !growth.is_zero());
+            let can_grow = growth.is_some_and(|growth| offered.earmark(*growth, 1) > 0);
+            if count > 0 || can_grow {
                 self.earmarked_since.entry(offered.agent.clone()).or_insert(now);
             }
         }

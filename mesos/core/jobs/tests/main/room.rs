@@ -71,6 +71,22 @@ fn new_agent_goes_to_the_system_job_and_then_by_priority_in_any_role() {
 }
 
 #[test]
+fn system_job_that_was_passed_over_gets_freed_resources_first() {
+    let system = |command, cpus| format!("kind = 'system'; command = '{command}'; resources.cpus = {cpus}");
+    for role in ["*", "A", "z"] {
+        let other =
+            |cpus| format!("command = 'other'; placement.attributes.hostname = 'a'; resources.cpus = {cpus}");
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.apply_named("big", &other(0.4)).apply(&format!("{}; role = 'm'", system("old", 0.1))).run(20);
+        harness.apply(&format!("{}; role = 'm'", system("new", 0.2))).run(60);
+        harness.apply_named("waiting", &format!("{}; role = '{role}'; priority = 99", other(0.4))).run(20);
+        harness.try_change("big", Change::Stop { purge: true }).unwrap();
+        harness.run(60);
+        assert_eq!(harness.commands(), "new new", "{role}");
+    }
+}
+
+#[test]
 fn update_of_a_system_job_passes_over_full_agents() {
     let system = |command, cpus| format!("kind = 'system'; command = '{command}'; resources.cpus = {cpus}");
     let filler = |agent, cpus| {
