@@ -70,6 +70,8 @@ pub(crate) struct KnownAgent {
     pub(crate) address: String,
     /// Whether it accepts new tasks.
     pub(crate) is_active: bool,
+    /// Whether the master cannot pass on a request to kill a task. It does not show this for a deactivated agent.
+    pub(crate) is_disconnected: bool,
     pub(crate) attributes: Attributes,
 }
 
@@ -260,6 +262,7 @@ impl Inventory {
             hostname: info.hostname.clone(),
             address: ip_of_pid(agent.pid()).unwrap_or(&info.hostname).to_owned(),
             is_active: agent.active && !agent.deactivated(),
+            is_disconnected: !agent.active && !agent.deactivated(),
             attributes: Attributes::new(&info.hostname, info.domain.as_ref(), &info.attributes),
         };
         self.agents.insert(id, known);

@@ -164,7 +164,10 @@ impl Job {
         if !self.header.rollout.state.is_active() {
             return;
         }
-        if ready > self.progress.ready || step.is_holding {
+        // A task with edited files needs only time, which may be more than the timeout.
+        let awaits_check =
+            self.tasks().any(|task| task.awaits_edit && task.edited_at.is_some() && task.is_healthy());
+        if ready > self.progress.ready || step.is_holding || awaits_check {
             self.progress = Progress { ready, since: step.now };
         }
         let update = &self.spec().update;

@@ -133,7 +133,19 @@ impl Job {
         let Blocker { key, task, spec, .. } = blocker;
         let (prospect, agent) = self.prospect(blocker, placement, step.now);
         let instance = self.instances.get_or_add(*key);
+        let has_seen_all_offers =
+            instance.may_stop_since.is_some_and(|since| since + PLACEMENT_TIME <= step.now);
+        let is_reactivated = task.is_evicted && placement.inventory.is_active(&task.agent);
         match prospect {
+            Prospect::DoesNotHelp(Misfit::Inactive) if is_reactivated && has_seen_all_offers => {
+                instance.tasks_mut().for_each(|task| task.edit().is_evicted = false);
+                instance.renew_request();
+                step.log(format!(
+                    "task {} stays, because its agent is active and no other has room",
+                    task.id
+                ));
+                step.repeat();
+            }
             Prospect::Helps if instance.lacks_room => {
                 // The update has gone on without it, so it waits for another turn.
                 instance.end_turn();
@@ -153,8 +165,8 @@ impl Job {
             }
             Prospect::DoesNotHelp(misfit) => {
                 // An agent that stays without an offer is full.
-                let is_certain = placement.offers.position(&task.agent, &spec.role).is_some()
-                    || instance.may_stop_since.is_some_and(|since| since + PLACEMENT_TIME <= step.now);
+                let is_certain =
+                    placement.offers.position(&task.agent, &spec.role).is_some() || has_seen_all_offers;
                 let lacks_room = spec.kind == Kind::System && misfit.is_lack_of_room() && is_certain;
                 if lacks_room && task.is_healthy() && !instance.lacks_room {
                     instance.end_turn();
@@ -181,13 +193,16 @@ impl Job {
         }
         let in_place = self.prospect_in_place(blocker, placement, now);
         let may_move = self.must_run_alone(task, spec) && !spec.is_bound_to_agents();
-        if may_move
-            && matches!(in_place, Prospect::DoesNotHelp(_) | Prospect::NeedsOffer)
-            && let Some(agent) = self.claim_elsewhere(blocker, placement)
-        {
-            return (Prospect::Helps, agent);
+        if !may_move || !matches!(in_place, Prospect::DoesNotHelp(_) | Prospect::NeedsOffer) {
+            return (in_place, task.agent.clone());
         }
-        (in_place, task.agent.clone())
+        if let Some(obstacle) = prospect_of_kill(task, placement, now) {
+            return (obstacle, task.agent.clone());
+        }
+        match self.claim_elsewhere(blocker, placement) {
+            Some(agent) => (Prospect::Helps, agent),
+            None => (in_place, task.agent.clone()),
+        }
     }
 
     /// Returns why an agent must not get another task besides its present ones, or instead of one.
@@ -306,6 +321,19 @@ fn prospect_under_quota(blocker: &Blocker, placement: &Placement<'_>, now: Time)
             Some(Prospect::DoesNotHelp(misfit))
         }
         _ => needs_inventory.then_some(Prospect::NeedsInventory),
+    }
+}
+
+/// Returns what keeps a task from being killed. It would leave discovery, and its successor would wait for its end.
+fn prospect_of_kill(task: &Task, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
+    let inventory = placement.inventory;
+    if inventory.is_unsupported() {
+        None
+    } else if inventory.agent(&task.agent).is_none_or(|agent| agent.is_disconnected) {
+        Some(Prospect::DoesNotHelp(Misfit::Inactive))
+    } else {
+        let is_needed = !placement.offers.is_empty() && inventory.is_older_than(AGENT_REPORT_AGE_MAX, now);
+        is_needed.then_some(Prospect::NeedsInventory)
     }
 }
 

@@ -61,6 +61,27 @@ fn instance_that_stops_first_never_runs_twice() {
 }
 
 #[test]
+fn task_on_a_disconnected_agent_does_not_stop_first() {
+    let mut harness = started("update.stop_first = true; command = 'old'");
+    let agent = harness.placement();
+    harness.set(&agent, Condition::Disconnected).apply("update.stop_first = true; command = 'new'").run(60);
+    assert_eq!((harness.commands().as_str(), harness.summary().healthy), ("old", 1));
+    harness.set(&agent, Condition::Normal).run(60);
+    assert_eq!((harness.commands().as_str(), harness.state()), ("new", JobState::Running));
+}
+
+#[test]
+fn task_that_cannot_move_stays_once_its_agent_is_reactivated() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("update.stop_first = true; command = 'old'").run(30);
+    harness.set("a", Condition::Deactivated).change(Change::Migrate { agents: vec!["a".to_owned()] }).run(20);
+    harness.set("a", Condition::Normal).run(40);
+    assert_eq!((harness.status().instances.len(), harness.launches().len()), (1, 1));
+    harness.apply("update.stop_first = true; command = 'new'").run(30);
+    assert_eq!((harness.commands().as_str(), harness.state()), ("new", JobState::Running));
+}
+
+#[test]
 fn rollback_to_a_version_without_stop_first_never_runs_twice() {
     for command in ["new", "hang"] {
         let mut harness = started("health.command = 'a'; command = 'old'");
@@ -81,7 +102,7 @@ fn edit_reaches_the_next_instance_only_after_a_check() {
     for check in ["health", "readiness"] {
         let lines = |text| {
             format!(
-                "command = 'a'; count = 3; {check} = {{ command = 'a', interval = 60 }}; \
+                "command = 'a'; count = 3; {check} = {{ command = 'a', interval = 60 }}; update.timeout = 30; \
                  files = [{{ path = 'f', template = '{text}', on_edit = 'SIGHUP' }}]"
             )
         };

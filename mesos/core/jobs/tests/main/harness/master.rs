@@ -39,6 +39,8 @@ pub(crate) enum Condition {
     Normal,
     /// It runs its tasks, and is not offered.
     Deactivated,
+    /// It runs its tasks, and has lost its connection a moment ago.
+    Disconnected,
     /// Launches fail.
     DiskFull,
     /// It runs its tasks, and the master has given it up.
@@ -51,7 +53,7 @@ pub(crate) enum Condition {
 
 impl Condition {
     pub(crate) fn is_registered(self) -> bool {
-        matches!(self, Self::Normal | Self::Deactivated | Self::DiskFull)
+        matches!(self, Self::Normal | Self::Deactivated | Self::Disconnected | Self::DiskFull)
     }
 }
 
@@ -545,7 +547,8 @@ impl Model {
                 Condition::Unreachable | Condition::Unknown => {}
                 condition => agents.agents.push(get_agents::Agent {
                     agent_info: info,
-                    active: condition != Condition::Deactivated,
+                    active: !matches!(condition, Condition::Deactivated | Condition::Disconnected),
+                    deactivated: (condition == Condition::Deactivated).then_some(true),
                     total_resources: total.to_protos(),
                     ..Default::default()
                 }),
