@@ -41,7 +41,7 @@ pub(crate) fn convert(job: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
         }
     }
     let container = job.get("container")?;
-    task::copy_text(&container.get("image")?, "image", file)?;
+    task::copy_image(&container.get("image")?, file)?;
     command(job, file)?;
     task::copy_text(&job.get("runAsUser")?, "user", file)?;
     task::uris(job, file)?;

@@ -26,7 +26,7 @@ pub(crate) fn convert(app: &Node<'_>, name: &str, file: &mut JobFile) -> Result<
         file.set("count", count);
     }
     let container = app.get("container")?;
-    task::copy_text(&container.get("docker")?.get("image")?, "image", file)?;
+    task::copy_image(&container.get("docker")?.get("image")?, file)?;
     command(app, file)?;
     task::copy_text(&app.get("user")?, "user", file)?;
     task::uris(app, file)?;

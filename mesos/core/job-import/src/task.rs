@@ -81,6 +81,16 @@ pub(crate) fn copy_text(field: &Node<'_>, key: &str, file: &mut JobFile) -> Resu
     Ok(())
 }
 
+/// Copies the name of an image, without the blanks around it.
+pub(crate) fn copy_image(field: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
+    let Some(name) = field.text()?.map(str::trim) else { return Ok(()) };
+    if name.contains(char::is_whitespace) {
+        return Err(field.invalid("the name of an image, without blanks"));
+    }
+    file.set("image", name);
+    Ok(())
+}
+
 /// Reports a command that uses variables with the `prefix` of the source system.
 pub(crate) fn check_variables(command: &Node<'_>, prefix: &str) {
     if command.value.to_string().contains(prefix) {
