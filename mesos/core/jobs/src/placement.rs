@@ -130,18 +130,21 @@ impl Job {
             let urgency =
                 if has_room || overdue_at <= step.now { Urgency::Overdue } else { Urgency::MayWait };
             let instance = self.instances.get(&key);
+            let room = instance.and_then(Instance::spare_room);
             let request = Request {
                 serial: *placement.launches,
                 preferred_ports: instance.and_then(Instance::latest_ports),
-                room: instance.and_then(|instance| instance.room.as_deref()),
+                room: room.as_ref(),
                 used: self.pin(key.index).map(|pin| &pin.used),
                 principal: placement.principal,
                 ..Request::new(spec, key.index)
             };
-            let is_awaited = has_room && instance.is_some_and(|instance| !instance.has_running_task());
-            let may_start = is_awaited
-                || placement.awaited.is_empty()
-                || placement.quota_obstacle(spec, Amounts::default()).is_none();
+            // What it needs beyond its own room must not come from the quota that other instances await.
+            let is_vacant = instance.is_some_and(|instance| !instance.has_running_task());
+            let owned = room.as_ref().filter(|_| is_vacant).map(|room| room.amounts);
+            let may_start = placement.awaited.is_empty()
+                || owned.is_some_and(|owned| owned.covers(Amounts::of_spec(spec)))
+                || placement.quota_obstacle(spec, owned.unwrap_or_default()).is_none();
             let target = if may_start { self.target(key, spec, since, placement, step) } else { None };
             if let Some(Target::AnyExcept(stale)) = &target {
                 for position in stale {

@@ -69,6 +69,13 @@ impl Room {
 }
 
 impl Instance {
+    /// Returns the part of its room that a task beside the running ones can use.
+    pub(crate) fn spare_room(&self) -> Option<Room> {
+        let room = self.room.as_deref()?;
+        let users = self.running_tasks().filter(|task| task.agent == room.agent);
+        Some(users.fold(room.clone(), |left, task| left.without(task)))
+    }
+
     /// Adds to its room on the same agent, and otherwise replaces it.
     pub(crate) fn keep_room(&mut self, mut room: Room) {
         if let Some(old) = self.room.as_ref().filter(|old| old.agent == room.agent) {

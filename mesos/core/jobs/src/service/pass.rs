@@ -192,9 +192,13 @@ impl Pass {
         is_involved && matches!(stage, Stage::Starting | Stage::Updating | Stage::Down)
     }
 
-    /// Returns whether an instance whose agent takes no tasks still uses a slot, because its new task is not ready.
+    /// Returns whether an instance whose agent takes no tasks still uses a slot, because its turn has not ended.
     pub(super) fn keeps_turn_on_hold(&self, instance: &Instance) -> bool {
-        let is_unfinished = || self.stage(instance) == Stage::Starting || instance.awaits_missing_task();
+        let is_unfinished = || {
+            self.stage(instance) == Stage::Starting
+                || instance.tasks.iter().any(Task::is_stopping)
+                || instance.awaits_missing_task()
+        };
         instance.is_on_hold && instance.is_updating && is_unfinished()
     }
 

@@ -221,6 +221,11 @@ impl UpdateRules {
         // A fault has taken the task of such an instance, and its replacement has no room.
         let has_task = |index: &u32| instances.iter().any(|row| row.index == *index && row.task_id.is_some());
         record.turns.retain(has_task);
+        // The old task of such an instance has returned from an unreachable agent.
+        let is_disturbed = |index: &u32| {
+            instances.iter().any(|row| row.index == *index && row.state != InstanceState::Running)
+        };
+        record.turns.retain(is_disturbed);
         if record.left_over.contains(&index) {
             return;
         }
