@@ -141,7 +141,10 @@ impl Job {
             };
             // What it needs beyond its own room must not come from the quota that other instances await.
             let is_vacant = instance.is_some_and(|instance| !instance.has_running_task());
-            let owned = room.as_ref().filter(|_| is_vacant).map(|room| room.amounts);
+            let owned = room
+                .as_ref()
+                .filter(|room| is_vacant && room.claims_quota(step.now))
+                .map(|room| room.amounts);
             let may_start = placement.awaited.is_empty()
                 || owned.is_some_and(|owned| owned.covers(Amounts::of_spec(spec)))
                 || placement.quota_obstacle(spec, owned.unwrap_or_default()).is_none();

@@ -63,6 +63,11 @@ impl Room {
         self.vacant_since = is_vacant.then(|| self.vacant_since.unwrap_or(now));
     }
 
+    /// Returns whether its instance, which has no task, is still entitled to the quota that it has freed.
+    pub(crate) fn claims_quota(&self, now: Time) -> bool {
+        self.vacant_since.is_none_or(|since| now < since + QUOTA_VACANCY_MAX)
+    }
+
     fn is_empty(&self) -> bool {
         self.amounts.is_zero() && self.ports.is_empty()
     }
@@ -150,7 +155,7 @@ impl Job {
         let is_permanent = spec.is_bound_to_agents() && room.amounts.covers(Amounts::of_spec(spec));
         step.wake_at(vacant_since + QUOTA_VACANCY_MAX);
         step.wake_at(vacant_since + VACANCY_MAX);
-        let awaiting_role = (step.now < vacant_since + QUOTA_VACANCY_MAX).then(|| spec.role.clone());
+        let awaiting_role = room.claims_quota(step.now).then(|| spec.role.clone());
         if awaiting_role.is_none() && self.quota_cause(spec, inventory).is_some() {
             return None;
         }
