@@ -11,6 +11,7 @@ use stout::Time;
 use crate::amounts::Amounts;
 use crate::fit::{Available, Request};
 use crate::instance::{Instance, Key};
+use crate::inventory::KnownAgent;
 use crate::job::Job;
 use crate::placement::Placement;
 use crate::room::Room;
@@ -327,9 +328,11 @@ fn prospect_under_quota(blocker: &Blocker, placement: &Placement<'_>, now: Time)
 /// Returns what keeps a task from being killed. It would leave discovery, and its successor would wait for its end.
 fn prospect_of_kill(task: &Task, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
     let inventory = placement.inventory;
+    // A deactivated agent may be disconnected too, so its task moves only at the operator's request.
+    let can_kill = |agent: &KnownAgent| agent.is_active || task.is_evicted && !agent.is_disconnected;
     if inventory.is_unsupported() {
         None
-    } else if inventory.agent(&task.agent).is_none_or(|agent| agent.is_disconnected) {
+    } else if !inventory.agent(&task.agent).is_some_and(can_kill) {
         Some(Prospect::DoesNotHelp(Misfit::Inactive))
     } else {
         let is_needed = !placement.offers.is_empty() && inventory.is_older_than(AGENT_REPORT_AGE_MAX, now);

@@ -61,13 +61,15 @@ fn instance_that_stops_first_never_runs_twice() {
 }
 
 #[test]
-fn task_on_a_disconnected_agent_does_not_stop_first() {
-    let mut harness = started("update.stop_first = true; command = 'old'");
-    let agent = harness.placement();
-    harness.set(&agent, Condition::Disconnected).apply("update.stop_first = true; command = 'new'").run(60);
-    assert_eq!((harness.commands().as_str(), harness.summary().healthy), ("old", 1));
-    harness.set(&agent, Condition::Normal).run(60);
-    assert_eq!((harness.commands().as_str(), harness.state()), ("new", JobState::Running));
+fn task_on_an_agent_that_may_be_disconnected_does_not_stop_first() {
+    for condition in [Condition::Disconnected, Condition::Deactivated] {
+        let mut harness = started("update.stop_first = true; command = 'old'");
+        let agent = harness.placement();
+        harness.set(&agent, condition).apply("update.stop_first = true; command = 'new'").run(60);
+        assert_eq!((harness.commands().as_str(), harness.summary().healthy), ("old", 1));
+        harness.set(&agent, Condition::Normal).run(60);
+        assert_eq!((harness.commands().as_str(), harness.state()), ("new", JobState::Running));
+    }
 }
 
 #[test]
