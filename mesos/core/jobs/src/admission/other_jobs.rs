@@ -20,7 +20,7 @@ fn covers(system: &Spec, other: &Spec) -> bool {
     system.kind == Kind::System && system.placement.attributes.iter().all(is_implied)
 }
 
-/// A system job that has failed without a task may never fit, and must not block its ports for good.
+/// A system job that has failed without a task may never fit, and must not block its ports permanently.
 fn claims_ports(job: &Job) -> bool {
     let has_failed = job.spec().kind == Kind::System && job.header.rollout.state == RolloutState::Failed;
     job.is_service() && job.header.goal == Goal::Run && (!has_failed || job.tasks().next().is_some())
