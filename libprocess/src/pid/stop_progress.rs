@@ -15,6 +15,9 @@ use parking_lot::Mutex;
 /// The limit on that factor.
 const SHARERS_MAX: u32 = 60;
 
+/// Stops that begin within this fraction of the timeout share a record, so memory does not grow with their rate.
+const RECORDS_PER_TIMEOUT: u32 = 100;
+
 /// The stops that run on a node.
 #[derive(Default)]
 pub(crate) struct RunningStops(Mutex<Activity>);
@@ -104,7 +107,10 @@ impl StopProgress {
         while stops.pop_back_if(|(other, _)| *other >= began).is_some() {}
         while stops.pop_front_if(|(_, ended)| now - *ended >= timeout.saturating_mul(SHARERS_MAX)).is_some() {
         }
-        stops.push_back((began, now));
+        match stops.back_mut() {
+            Some((other, ended)) if began - *other < timeout / RECORDS_PER_TIMEOUT => *ended = now,
+            _ => stops.push_back((began, now)),
+        }
     }
 
     /// Returns the time from which the timeout of a stop runs.
@@ -118,6 +124,16 @@ impl StopProgress {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn records_do_not_grow_with_the_number_of_stops() {
+        let progress = StopProgress::new(Arc::default());
+        for step in 0..100_000 {
+            let now = Time::EPOCH + Duration::from_micros(10) * step;
+            progress.record(now, now, Duration::from_secs(5));
+        }
+        assert_eq!(progress.ended.lock().len(), 20);
+    }
 
     #[test]
     fn only_stops_that_began_no_later_extend_a_timeout() {
