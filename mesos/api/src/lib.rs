@@ -46,6 +46,7 @@ mod ids;
 pub mod json;
 pub mod media;
 mod message;
+pub mod oci;
 mod path;
 pub mod protobuf;
 pub mod redact;

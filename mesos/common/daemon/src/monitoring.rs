@@ -401,6 +401,21 @@ pub const METRICS: &[Described] = &[
         "mesos_images_store_bytes",
         "Disk space used by all image layers, in bytes.",
     ),
+    gauge(
+        "containerizer/mesos/provisioner/pulls",
+        "mesos_images_pulls",
+        "Number of image pulls in progress.",
+    ),
+    gauge(
+        "containerizer/mesos/provisioner/pull_received_bytes",
+        "mesos_images_pull_received_bytes",
+        "What the pulls in progress have downloaded, in bytes.",
+    ),
+    gauge(
+        "containerizer/mesos/provisioner/pull_size_bytes",
+        "mesos_images_pull_size_bytes",
+        "What the pulls in progress download in total, in bytes.",
+    ),
     counter(
         "containerizer/mesos/provisioner/gc_freed_bytes",
         "mesos_images_freed_bytes_total",

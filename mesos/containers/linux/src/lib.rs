@@ -32,6 +32,7 @@ pub mod program;
 pub mod reaper;
 pub mod seccomp;
 pub mod trace;
+pub mod user_namespace;
 pub mod xfs;
 
 pub use error::KernelError;

@@ -5,6 +5,7 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, lchown};
 use std::path::Path;
 
+use mesos_linux::user_namespace::Ids;
 use nix::fcntl::AT_FDCWD;
 use nix::sys::stat::{UtimensatFlags, utimensat};
 use nix::sys::time::{TimeSpec, TimeValLike};
@@ -57,7 +58,11 @@ impl Attributes {
     /// Applies all attributes except the modification time. Ownership is changed only when running as root.
     pub(crate) fn apply(&self, path: &Path, is_link: bool) -> io::Result<()> {
         if nix::unistd::geteuid().is_root() {
-            lchown(path, Some(self.uid), Some(self.gid))?;
+            match lchown(path, Some(self.uid), Some(self.gid)) {
+                // The user namespace lacks these IDs, so the file stays root's.
+                Err(error) if error.kind() == io::ErrorKind::InvalidInput && Ids::current() != Ids::Host => {}
+                changed => changed?,
+            }
         }
         if is_link {
             return Ok(());

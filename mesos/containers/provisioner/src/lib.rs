@@ -55,6 +55,7 @@ mod unpack;
 
 pub use backend::Backend;
 pub use error::{ProvisionError, StartError};
+pub use mesos_images::runtime::NoCommand;
 pub use mesos_images::{ImageSummary, Prune, PruneReport, RuntimeConfig, Source};
 pub use options::{Limits, Options, Puller};
 pub use provisioner::{Provisioned, Provisioner};

@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use mesos_linux::mounts::{PathHandle, Tree, below, unmount};
+use mesos_linux::user_namespace::Ids;
 use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
@@ -27,7 +28,12 @@ pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Pat
     let (upper, work) = (place(upper)?, place(work)?);
     let name = |place: &PathHandle| place.path().file_name().unwrap_or_default().display().to_string();
     let names: Vec<String> = places.iter().map(name).collect();
-    let options = format!("lowerdir={},upperdir={},workdir={}", names.join(":"), name(&upper), name(&work));
+    let mut options =
+        format!("lowerdir={},upperdir={},workdir={}", names.join(":"), name(&upper), name(&work));
+    if Ids::current() != Ids::Host {
+        // Only the host's root can use the `trusted` attributes.
+        options += ",userxattr";
+    }
     if options.len() + VOLATILE.len() > OPTIONS_LENGTH_MAX {
         return Err(io::Error::new(
             io::ErrorKind::InvalidInput,

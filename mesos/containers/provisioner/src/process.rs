@@ -1,5 +1,6 @@
 //! The actor that tracks stored images and the containers that use them.
 
+mod access;
 mod metrics;
 mod prune;
 mod pulls;
@@ -8,6 +9,7 @@ mod recover;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+pub(crate) use access::Rules;
 use libprocess::{Context, Future, Process, Promise};
 use mesos_api::v1::image::Type;
 use mesos_api::v1::{ContainerId, Image, secret};
@@ -117,6 +119,7 @@ impl ProvisionerProcess {
         cx: &mut Context<Self>,
         id: &ContainerId,
         image: &Image,
+        rules: Rules,
     ) -> Future<Provisioned> {
         let (name, credentials) = match self.parse_image(image) {
             Ok(parsed) => parsed,
@@ -139,12 +142,12 @@ impl ProvisionerProcess {
         state.busy += 1;
         let (promise, provisioned) = Promise::pair();
         let request = RootfsRequest { container, promise };
-        let key = PullKey { name, credentials };
+        let key = PullKey { name, credentials, rules };
         if !image.cached.unwrap_or(true) {
             self.pull(cx, key, request);
-        } else if self.contents.images.contains_key(&key.name) {
+        } else if self.contents.images.get(&key.name).is_some_and(|record| self.can_serve(&key, record)) {
             self.serve(cx, key, request);
-        } else if let Some(record) = self.tagged_image(&key.name) {
+        } else if let Some(record) = self.tagged_image(&key) {
             self.copy_record(cx, key, request, record);
         } else {
             self.pull(cx, key, request);
@@ -152,14 +155,16 @@ impl ProvisionerProcess {
         provisioned
     }
 
-    /// Returns a stored image whose tag stands for the digest in `name`.
-    fn tagged_image(&self, name: &ImageName) -> Option<Record> {
+    /// Returns a stored image whose tag stands for the digest in the requested name.
+    fn tagged_image(&self, key: &PullKey) -> Option<Record> {
+        let name = &key.name;
         // Layers cannot be acquired during a prune.
         let digest = name.digest().filter(|_| !self.retiring)?;
         let is_same = |record: &&Record| {
             record.name_digest.as_ref().is_some_and(|own| own.as_str() == digest)
                 && record.name.registry() == name.registry()
                 && record.name.repository() == name.repository()
+                && self.can_serve(key, record)
         };
         self.contents.images.values().find(is_same).cloned()
     }
@@ -192,14 +197,16 @@ impl ProvisionerProcess {
         if self.retiring {
             return self.waiting.push(Box::new(move |p, cx| p.serve(cx, key, request)));
         }
+        let logins = self.own_logins(&key);
         let Some(state) = self.containers.get_mut(&request.container) else { return };
         if state.destroying.is_some() {
             request.promise.fail(ProvisionError::Destroyed(request.container.to_string()));
             return self.finish_operation(cx, &request.container);
         }
         let now = cx.now().as_secs_f64();
-        let Some(record) = self.contents.images.get_mut(&key.name) else {
-            // The image was pruned while this request was deferred.
+        let is_usable = |record: &&mut Record| access::is_held(record, &logins);
+        let Some(record) = self.contents.images.get_mut(&key.name).filter(is_usable) else {
+            // The image was pruned or replaced while this request was deferred.
             return self.pull(cx, key, request);
         };
         record.last_used = now;
@@ -337,6 +344,7 @@ impl ProvisionerProcess {
     fn measure(&self) {
         if let Some(metrics) = &self.metrics {
             metrics.measure(&self.contents);
+            metrics.measure_pulls(self.pulls.values().map(|pull| pull.progress));
         }
     }
 }

@@ -6,7 +6,7 @@ use libprocess::{Future, Node, Pid};
 use mesos_api::v1::{ContainerId, Image};
 use mesos_images::{ImageSummary, Prune, PruneReport, RuntimeConfig};
 
-use crate::process::ProvisionerProcess;
+use crate::process::{ProvisionerProcess, Rules};
 use crate::{Options, StartError};
 
 /// Creates root file systems for containers and manages the images behind them. Clones refer to the same
@@ -52,7 +52,15 @@ impl Provisioner {
     /// if it is not stored or if `cached` is false. Concurrent requests for the same image share one pull.
     pub fn provision(&self, container: &ContainerId, image: Image) -> Future<Provisioned> {
         let container = container.clone();
-        self.pid.ask_future(move |p, cx| p.provision(cx, &container, &image))
+        self.pid.ask_future(move |p, cx| p.provision(cx, &container, &image, Rules::Mesos))
+    }
+
+    /// Like [`provision`](Self::provision), for a container with [`ProcessOptions`](mesos_api::oci::ProcessOptions).
+    /// An image that its credentials pull is private: the store serves it only to requests with a login that the
+    /// registry has accepted for it.
+    pub fn provision_oci(&self, container: &ContainerId, image: Image) -> Future<Provisioned> {
+        let container = container.clone();
+        self.pid.ask_future(move |p, cx| p.provision(cx, &container, &image, Rules::Oci))
     }
 
     /// Removes all root file systems of a container and its nested containers, and fails any provisioning in

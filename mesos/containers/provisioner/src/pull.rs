@@ -7,7 +7,8 @@
 //! 1. The agent sends a [`Request`].
 //! 2. The puller resolves the image and reports its layers with [`PullerMessage::Layers`].
 //! 3. The agent protects those layers from removal and responds with `go`.
-//! 4. The puller fetches the missing layers and sends [`PullerMessage::Image`] or [`PullerMessage::Failed`].
+//! 4. The puller fetches the missing layers, reports its [`Progress`], and sends
+//!    [`PullerMessage::Image`] or [`PullerMessage::Failed`].
 //!
 //! The puller exits when the agent closes the pipe or exits.
 
@@ -16,6 +17,7 @@ mod files;
 mod local;
 mod registry;
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::{self, BufRead, Write};
 use std::path::PathBuf;
@@ -33,7 +35,7 @@ use stout::error::chain;
 use crate::store::{Staging, Store};
 use crate::unpack::{Budget, UnpackError, unpack};
 use files::{LocalError, Section};
-use registry::ServerErrors;
+use registry::{Resolved, ServerErrors};
 
 /// The line that the agent sends once the layers are protected from removal.
 pub(crate) const GO: &str = "go";
@@ -50,6 +52,25 @@ pub(crate) struct Request {
     pub(crate) budget: Budget,
     pub(crate) downloads_max: usize,
     pub(crate) memory_max: u64,
+    /// The stored image with this name.
+    #[serde(default)]
+    pub(crate) stored: Option<Pulled>,
+    /// Stored layers that must be fetched all the same, because naming a private layer is no proof of access to it.
+    #[serde(default)]
+    pub(crate) withheld: BTreeSet<LayerId>,
+}
+
+impl Request {
+    fn can_reuse(&self, store: &Store, layer: &LayerId) -> bool {
+        store.has(layer) && !self.withheld.contains(layer)
+    }
+}
+
+/// The state of a pull's downloads, in bytes.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+pub(crate) struct Progress {
+    pub(crate) received: u64,
+    pub(crate) total: u64,
 }
 
 /// The source of an image.
@@ -65,6 +86,7 @@ pub(crate) enum Origin {
 pub(crate) enum PullerMessage {
     /// The image's layers.
     Layers(Vec<LayerId>),
+    Progress(Progress),
     /// The whole image is in the store.
     Image(Pulled),
     Failed(String),
@@ -81,6 +103,9 @@ pub(crate) struct Pulled {
     pub(crate) runtime: RuntimeConfig,
     /// The newly stored layers and their sizes in bytes.
     pub(crate) new: Vec<(LayerId, u64)>,
+    /// The digest of the login that the registry has accepted, if it needed one.
+    #[serde(default)]
+    pub(crate) login: Option<Digest>,
 }
 
 /// The resolved digest, layers and configuration of an image.
@@ -181,26 +206,32 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Pul
         .enable_all()
         .build()
         .map_err(PullError::Start)?;
-    let (image, archives) = match &request.origin {
+    let store = Store::at(&request.store);
+    let (image, archives, login) = match &request.origin {
         Origin::Registry(servers) => {
-            let found = runtime.block_on(registry::find(request, servers))?;
-            (found.0, Archives::Remote(found.1))
+            let (resolved, servers) = runtime.block_on(registry::find(request, servers))?;
+            let login = servers.first().and_then(registry::Server::login).map(login_digest);
+            match resolved {
+                Resolved::Image(image) => (image, Archives::Remote(servers), login),
+                Resolved::Unchanged(stored) => {
+                    protect(stored.layers.clone(), agent)?;
+                    return Ok(Pulled { login, ..stored });
+                }
+            }
         }
         Origin::Directory(directory) => {
             let found = local::find(directory, &request.image, &request.platform)?;
-            (found.0, Archives::Local(found.1))
+            (found.0, Archives::Local(found.1), None)
         }
     };
     let ids: Vec<LayerId> = image.layers.iter().map(|layer| layer.id.clone()).collect();
-    send_message(&PullerMessage::Layers(ids.clone())).map_err(PullError::Report)?;
-    if !agent.recv().is_ok_and(|line| line == GO) {
-        return Err(PullError::Canceled);
-    }
-    let store = Store::at(&request.store);
+    protect(ids.clone(), agent)?;
+
     let staging = Staging::of(&store, request.staging.clone());
     let unpacked = match archives {
         Archives::Remote(servers) => {
-            let missing: Vec<&Layer> = image.layers.iter().filter(|layer| !store.has(&layer.id)).collect();
+            let missing: Vec<&Layer> =
+                image.layers.iter().filter(|layer| !request.can_reuse(&store, &layer.id)).collect();
             let mut downloads = download::start(&runtime, request, &servers, &staging, &missing)?;
             unpack_all(request, &image.layers, &store, &staging, |_, layer| {
                 Ok(Section::whole(runtime.block_on(downloads.wait(&layer.blob.digest))?)?)
@@ -217,7 +248,19 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Pul
         layers: ids,
         runtime: image.runtime,
         new: unpacked,
+        login,
     })
+}
+
+/// Waits until the agent protects the layers from removal.
+fn protect(layers: Vec<LayerId>, agent: &mpsc::Receiver<String>) -> Result<(), PullError> {
+    send_message(&PullerMessage::Layers(layers)).map_err(PullError::Report)?;
+    if agent.recv().is_ok_and(|line| line == GO) { Ok(()) } else { Err(PullError::Canceled) }
+}
+
+/// Identifies a login without revealing it.
+pub(crate) fn login_digest(login: &Login) -> Digest {
+    Digest::of(&serde_json::to_vec(login).unwrap_or_default())
 }
 
 /// Unpacks the missing layers from the base up, each on top of those below it. `archive` is called in the
@@ -233,7 +276,7 @@ fn unpack_all(
     let mut below: Vec<PathBuf> = Vec::new();
     let mut unpacked = Vec::new();
     for (index, layer) in layers.iter().enumerate() {
-        if store.has(&layer.id) {
+        if request.can_reuse(store, &layer.id) {
             below.insert(0, store.rootfs(&layer.id));
             continue;
         }

@@ -9,7 +9,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, Command};
 
 use crate::Puller;
-use crate::pull::{GO, Pulled, PullerMessage, Request};
+use crate::pull::{GO, Progress, Pulled, PullerMessage, Request};
 
 /// Maximum length of a line from the puller. The image configuration is the largest part.
 const LINE_LENGTH_MAX: u64 = 16 << 20;
@@ -47,6 +47,7 @@ pub(crate) async fn pull<F>(
     puller: &Puller,
     request: &Request,
     admit: impl FnOnce(Vec<LayerId>) -> F,
+    report: impl Fn(Progress),
 ) -> Result<Pulled, PullerError>
 where
     F: Future<Output = bool>,
@@ -64,7 +65,7 @@ where
         .kill_on_drop(true)
         .spawn()
         .map_err(failed)?;
-    if let Some(pulled) = run_protocol(&mut child, request, admit).await? {
+    if let Some(pulled) = run_protocol(&mut child, request, admit, report).await? {
         return Ok(pulled);
     }
     let mut stderr_output = Vec::new();
@@ -84,6 +85,7 @@ async fn run_protocol<F>(
     child: &mut Child,
     request: &Request,
     admit: impl FnOnce(Vec<LayerId>) -> F,
+    report: impl Fn(Progress),
 ) -> Result<Option<Pulled>, PullerError>
 where
     F: Future<Output = bool>,
@@ -103,6 +105,7 @@ where
         match serde_json::from_slice(&line).map_err(PullerError::Message)? {
             PullerMessage::Image(pulled) => return Ok(Some(pulled)),
             PullerMessage::Failed(problem) => return Err(PullerError::Reported(problem)),
+            PullerMessage::Progress(progress) => report(progress),
             PullerMessage::Layers(layers) => {
                 if let Some(admit) = admit.take()
                     && !admit(layers).await

@@ -8,6 +8,7 @@ use std::io;
 use std::os::unix::fs::{FileTypeExt, MetadataExt, symlink};
 use std::path::{Component, Path, PathBuf};
 
+use mesos_linux::user_namespace::Ids;
 use nix::sys::stat::{Mode, SFlag, mknod};
 use nix::unistd::mkfifo;
 
@@ -31,7 +32,8 @@ pub(crate) fn is_opaque(path: &Path) -> bool {
 
 pub(crate) fn make_opaque(path: &Path) -> io::Result<()> {
     let [root, others] = OPAQUE;
-    xattr::set(path, if nix::unistd::geteuid().is_root() { root } else { others }, b"y")
+    let is_privileged = nix::unistd::geteuid().is_root() && Ids::current() == Ids::Host;
+    xattr::set(path, if is_privileged { root } else { others }, b"y")
 }
 
 /// Returns the metadata of `path` without following symlinks, or `None` if it does not exist.

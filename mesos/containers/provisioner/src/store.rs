@@ -47,6 +47,9 @@ pub(crate) struct Record {
     /// Ordered from the base layer up.
     pub(crate) layers: Vec<LayerId>,
     pub(crate) runtime: RuntimeConfig,
+    /// The digests of the logins that may use a private image. Any task may use an image without them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) holders: Vec<Digest>,
     /// Seconds since the Unix epoch.
     pub(crate) pulled: f64,
     #[serde(skip)]
@@ -363,6 +366,7 @@ mod tests {
 
     fn record(name: &str, layers: &[LayerId]) -> Record {
         Record {
+            holders: Vec::new(),
             name: ImageName::parse(name, &Default::default()).unwrap(),
             digest: None,
             name_digest: None,

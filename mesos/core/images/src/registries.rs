@@ -46,6 +46,9 @@ struct Registry {
 pub struct Endpoint {
     /// The host, with an optional port.
     pub host: String,
+    /// The path under which a mirror has the repositories, with a trailing slash, or an empty text.
+    #[serde(default)]
+    pub prefix: String,
     /// Whether to use plain HTTP.
     pub plain_http: bool,
     /// A PEM file of certificates to trust in addition to the system's.
@@ -64,7 +67,13 @@ impl Registries {
             serde_json::from_value(value.clone()).map_err(|error| error.to_string())?;
         let mut registries = BTreeMap::new();
         for (host, registry) in read {
-            for name in registry.mirrors.iter().chain([&host]) {
+            for mirror in &registry.mirrors {
+                let prefix = split_mirror(mirror).1;
+                if !prefix.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-/".contains(&byte)) {
+                    return Err(format!("invalid mirror '{mirror}': expected a host and an optional path"));
+                }
+            }
+            for name in registry.mirrors.iter().map(|mirror| split_mirror(mirror).0).chain([host.as_str()]) {
                 match name.parse::<Source>() {
                     Ok(Source::Registry { .. }) if !name.contains("://") => {}
                     _ => {
@@ -80,8 +89,11 @@ impl Registries {
     /// Returns the endpoints to try for a registry, in order: its mirrors, then the registry itself.
     pub fn endpoints(&self, registry: &str, source: &Source) -> Vec<Endpoint> {
         let mirrors = self.0.get(registry).into_iter().flat_map(|registry| &registry.mirrors);
-        let hosts = mirrors.map(|mirror| canonical_host(mirror)).chain([registry.to_owned()]);
-        hosts.map(|host| self.endpoint(host, source)).collect()
+        let mirrors = mirrors.map(|mirror| {
+            let (host, prefix) = split_mirror(mirror);
+            Endpoint { prefix, ..self.endpoint(canonical_host(host), source) }
+        });
+        mirrors.chain([self.endpoint(registry.to_owned(), source)]).collect()
     }
 
     fn endpoint(&self, host: String, source: &Source) -> Endpoint {
@@ -94,7 +106,15 @@ impl Registries {
         let is_local = is_loopback(&host) && !host.ends_with(":443");
         let usual = || known.ca_file.is_none() && (is_local || host.ends_with(":80"));
         let plain_http = known.plain_http.or(by_source.filter(|plain| *plain)).unwrap_or_else(usual);
-        Endpoint { plain_http, ca_file: known.ca_file, host }
+        Endpoint { plain_http, ca_file: known.ca_file, host, prefix: String::new() }
+    }
+}
+
+/// Splits `HOST[/PATH]` into the host and an [`Endpoint::prefix`].
+fn split_mirror(mirror: &str) -> (&str, String) {
+    match mirror.trim_end_matches('/').split_once('/') {
+        Some((host, path)) if !host.is_empty() && !path.starts_with('/') => (host, format!("{path}/")),
+        _ => (mirror, String::new()),
     }
 }
 
@@ -136,6 +156,15 @@ mod tests {
         ] {
             assert_eq!(known.endpoints(host, &source)[0].plain_http, plain, "{host}");
         }
+    }
+
+    #[test]
+    fn mirror_can_have_a_path() {
+        let known =
+            Registries::from_json(&json!({"docker.io": {"mirrors": ["harbor:8443/hub/cache/"]}})).unwrap();
+        let endpoints = known.endpoints("docker.io", &Source::default());
+        let found: Vec<_> = endpoints.iter().map(|it| (it.host.as_str(), it.prefix.as_str())).collect();
+        assert_eq!(found, [("harbor:8443", "hub/cache/"), ("docker.io", "")]);
     }
 
     #[test]

@@ -20,6 +20,9 @@ pub struct RuntimeConfig {
     pub working_dir: Option<String>,
     /// `user[:group]`, by name or number.
     pub user: Option<String>,
+    /// The signal that asks the program to stop, or an empty text. It is `None` in the records of releases that did
+    /// not read it.
+    pub stop_signal: Option<String>,
 }
 
 /// The `config` object of an image configuration. Any field may be `null`.
@@ -31,6 +34,7 @@ pub(crate) struct Config {
     env: Option<Vec<String>>,
     working_dir: Option<String>,
     user: Option<String>,
+    stop_signal: Option<String>,
 }
 
 impl From<&Config> for RuntimeConfig {
@@ -44,6 +48,7 @@ impl From<&Config> for RuntimeConfig {
             env: list(&config.env),
             working_dir: text(&config.working_dir),
             user: text(&config.user),
+            stop_signal: Some(config.stop_signal.clone().unwrap_or_default()),
         }
     }
 }
@@ -87,6 +92,21 @@ impl RuntimeConfig {
             arguments: arguments.cloned().collect(),
             ..command.clone()
         })
+    }
+
+    /// Like [`command`](Self::command), but with Docker's rule: without an entrypoint, the arguments also replace the
+    /// program.
+    ///
+    /// # Errors
+    ///
+    /// Fails if neither the command nor the image specifies a program.
+    pub fn docker_command(&self, command: &CommandInfo) -> Result<CommandInfo, NoCommand> {
+        if !self.entrypoint.is_empty() || command.arguments.is_empty() {
+            return self.command(command);
+        }
+        Self { cmd: command.arguments.iter().take(1).cloned().collect(), ..Self::default() }
+            .command(command)
+            .map(|run| CommandInfo { arguments: command.arguments.clone(), ..run })
     }
 
     /// Returns the image's environment variables, which have the lowest precedence.

@@ -1,9 +1,12 @@
 //! Provisioner metrics.
 
+use std::ops::Add;
+
 use libprocess::Pid;
 use libprocess::metrics::{self, Counter, Gauge, PullGauge, Timer};
 
 use super::ProvisionerProcess;
+use crate::pull::Progress;
 use crate::store::Contents;
 
 /// The provisioner's metrics.
@@ -21,6 +24,9 @@ pub(super) struct Metrics {
     images: Gauge,
     layers: Gauge,
     bytes: Gauge,
+    pulls: Gauge,
+    pull_received: Gauge,
+    pull_total: Gauge,
     _rooted: PullGauge,
 }
 
@@ -43,10 +49,19 @@ impl Metrics {
             images: metrics.gauge(name("images")).ok()?,
             layers: metrics.gauge(name("layers")).ok()?,
             bytes: metrics.gauge(name("store_bytes")).ok()?,
+            pulls: metrics.gauge(name("pulls")).ok()?,
+            pull_received: metrics.gauge(name("pull_received_bytes")).ok()?,
+            pull_total: metrics.gauge(name("pull_size_bytes")).ok()?,
             _rooted: metrics
                 .pull_later("containerizer/mesos/filesystem/containers_new_rootfs", rooted)
                 .ok()?,
         })
+    }
+
+    pub(super) fn measure_pulls(&self, pulls: impl Iterator<Item = Progress> + Clone) {
+        self.pulls.set(pulls.clone().count() as f64);
+        self.pull_received.set(pulls.clone().map(|pull| pull.received as f64).fold(0.0, f64::add));
+        self.pull_total.set(pulls.map(|pull| pull.total as f64).fold(0.0, f64::add));
     }
 
     pub(super) fn measure(&self, contents: &Contents) {

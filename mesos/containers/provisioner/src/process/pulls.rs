@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use libprocess::{Context, Future, Promise};
-use mesos_images::{Credentials, ImageName, LayerId, Platform, Source};
+use mesos_images::{Credentials, Digest, ImageName, LayerId, Platform, Source};
 use tokio::sync::oneshot;
 use tracing::{info, warn};
 
-use super::{Container, ProvisionerProcess, RootfsRequest};
+use super::{Container, ProvisionerProcess, RootfsRequest, Rules};
 use crate::ProvisionError;
-use crate::pull::{Origin, Pulled, Request};
+use crate::pull::{Origin, Progress, Pulled, Request};
 use crate::puller::{self, PullerError};
 use crate::store::Record;
 use crate::unpack::Budget;
@@ -21,6 +21,7 @@ use crate::unpack::Budget;
 pub(super) struct PullKey {
     pub(super) name: ImageName,
     pub(super) credentials: Option<Credentials>,
+    pub(super) rules: Rules,
 }
 
 /// An image that is being pulled.
@@ -30,6 +31,7 @@ pub(super) struct Pull {
     waiters: Vec<RootfsRequest>,
     /// Empty until the puller has reported them.
     pub(super) layers: BTreeSet<LayerId>,
+    pub(super) progress: Progress,
     /// Cancels the pull when dropped.
     _cancel_on_drop: oneshot::Sender<()>,
 }
@@ -43,7 +45,13 @@ impl ProvisionerProcess {
         }
         self.pull_count += 1;
         let (number, (wanted, canceled)) = (self.pull_count, oneshot::channel());
-        let pull = Pull { number, waiters: vec![waiter], layers: BTreeSet::new(), _cancel_on_drop: wanted };
+        let pull = Pull {
+            number,
+            waiters: vec![waiter],
+            layers: BTreeSet::new(),
+            progress: Progress::default(),
+            _cancel_on_drop: wanted,
+        };
         self.pulls.insert(key.clone(), pull);
         Some((number, canceled))
     }
@@ -58,11 +66,16 @@ impl ProvisionerProcess {
         record: Record,
     ) {
         let Some((number, _)) = self.join_pull(&key, waiter) else { return };
-        let Record { digest, name_digest, layers, runtime, .. } = record;
-        if let Some(pull) = self.pulls.get_mut(&key) {
+        self.keep_layers(&key, &record.layers);
+        let holders = record.holders.clone();
+        self.store_record(cx, key, number, as_pulled(record), holders);
+    }
+
+    /// Protects the layers of a stored image from pruning while a pull relies on them.
+    fn keep_layers(&mut self, key: &PullKey, layers: &[LayerId]) {
+        if let Some(pull) = self.pulls.get_mut(key) {
             pull.layers = layers.iter().cloned().collect();
         }
-        self.pulled(cx, key, number, Ok(Pulled { digest, name_digest, layers, runtime, new: Vec::new() }));
     }
 
     /// Pulls an image, or joins a pull in flight, and then creates a root file system from it.
@@ -73,6 +86,14 @@ impl ProvisionerProcess {
         let (options, store, node) = (self.options.clone(), self.store.clone(), cx.node().clone());
         let (pid, own_key) = (cx.pid(), key.clone());
         let origin = self.origin(&key);
+        let withheld = self.withheld_layers(&key);
+        // Layers cannot be acquired during a prune.
+        let is_reusable = |record: &&Record| !self.retiring && record.runtime.stop_signal.is_some();
+        let stored = self.contents.images.get(&key.name).filter(is_reusable).cloned().map(as_pulled);
+        if let Some(stored) = &stored {
+            self.keep_layers(&key, &stored.layers);
+        }
+        self.measure();
         let job = async move {
             let store_path = store.path().to_owned();
             let staging = node.run_blocking(move || store.stage()).await?.map_err(PullerError::Staging)?;
@@ -87,13 +108,20 @@ impl ProvisionerProcess {
                 budget: Budget::new(limits.entries_max, limits.bytes_max),
                 downloads_max: limits.downloads_max,
                 memory_max: limits.memory_max,
+                stored,
+                withheld,
+            };
+            let (reported_to, reported_key) = (pid.clone(), own_key.clone());
+            let report = move |progress| {
+                let key = reported_key.clone();
+                reported_to.tell(move |p, _cx| p.record_progress(&key, number, progress));
             };
             let admit = |layers| async move {
                 let admitted = pid.ask_future(move |p, _cx| p.admit(own_key, number, layers));
                 admitted.await.unwrap_or(false)
             };
             let pulled = tokio::select! {
-                pulled = puller::pull(&options.puller, &request, admit) => pulled,
+                pulled = puller::pull(&options.puller, &request, admit, report) => pulled,
                 _ = canceled => Err(PullerError::Canceled),
             };
             let _ = node.run_blocking(move || staging.clean()).await;
@@ -104,7 +132,15 @@ impl ProvisionerProcess {
                 timer.stop();
             }
             p.pulled(cx, key, number, pulled);
+            p.measure();
         });
+    }
+
+    fn record_progress(&mut self, key: &PullKey, number: u64, progress: Progress) {
+        if let Some(pull) = self.pulls.get_mut(key).filter(|pull| pull.number == number) {
+            pull.progress = progress;
+            self.measure();
+        }
     }
 
     fn origin(&self, key: &PullKey) -> Origin {
@@ -145,7 +181,7 @@ impl ProvisionerProcess {
         number: u64,
         pulled: Result<Pulled, PullerError>,
     ) {
-        let pulled = match pulled {
+        let mut pulled = match pulled {
             Ok(pulled) => pulled,
             Err(error) => {
                 let problem = stout::error::chain(&error);
@@ -160,6 +196,21 @@ impl ProvisionerProcess {
                 return;
             }
         };
+        // An image without a configuration has no stop signal either.
+        pulled.runtime.stop_signal.get_or_insert_default();
+        let holders = self.holders_after(&key, &pulled);
+        self.store_record(cx, key, number, pulled, holders);
+    }
+
+    /// Records an image whose layers are in the store, and serves those who wait for it.
+    fn store_record(
+        &mut self,
+        cx: &mut Context<Self>,
+        key: PullKey,
+        number: u64,
+        pulled: Pulled,
+        holders: Vec<Digest>,
+    ) {
         let now = cx.now().as_secs_f64();
         let record = Record {
             name: key.name.clone(),
@@ -167,6 +218,7 @@ impl ProvisionerProcess {
             name_digest: pulled.name_digest,
             layers: pulled.layers,
             runtime: pulled.runtime,
+            holders,
             pulled: now,
             last_used: now,
             pull: number,
@@ -211,4 +263,8 @@ impl ProvisionerProcess {
         });
         withdrawn
     }
+}
+
+fn as_pulled(Record { digest, name_digest, layers, runtime, .. }: Record) -> Pulled {
+    Pulled { digest, name_digest, layers, runtime, new: Vec::new(), login: None }
 }

@@ -19,7 +19,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::registry::{Client, HttpError, RegistryError, Server, ServerErrors};
-use super::{PullError, Request};
+use super::{PullError, PullerMessage, Request, send_message};
 use crate::store::Staging;
 
 /// Maximum number of consecutive attempts that make no progress.
@@ -33,6 +33,8 @@ const RETRY_WAIT: Duration = Duration::from_millis(100);
 
 /// A download slower than this many bytes per second counts as stalled.
 const SPEED_MIN: u64 = 100;
+
+const REPORT_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The downloads of an image.
 pub(super) struct Downloads {
@@ -50,11 +52,13 @@ pub(super) fn start(
 ) -> Result<Downloads, PullError> {
     let permits = Arc::new(Semaphore::new(request.downloads_max.max(1)));
     let mut tasks = HashMap::new();
+    let mut files = Vec::new();
     for Layer { blob, .. } in layers {
         if tasks.contains_key(&blob.digest) {
             continue; // An image can contain the same blob twice.
         }
         let path = staging.blob(&blob.digest).map_err(PullError::file("prepare the download"))?;
+        files.push((path.clone(), blob.size.unwrap_or(0)));
         let download = Download {
             servers: Arc::clone(servers),
             blob: blob.clone(),
@@ -70,7 +74,25 @@ pub(super) fn start(
         });
         tasks.insert(blob.digest.clone(), Some(task));
     }
+    runtime.spawn(report_progress(files));
     Ok(Downloads { tasks, done: HashMap::new() })
+}
+
+/// Reports the sizes of the files that are being downloaded, given their final sizes.
+async fn report_progress(files: Vec<(PathBuf, u64)>) {
+    let total = files.iter().fold(0, |total: u64, (_, size)| total.saturating_add(*size));
+    // A file is removed once it is unpacked.
+    let mut lengths = vec![0; files.len()];
+    loop {
+        for ((path, size), length) in files.iter().zip(&mut lengths) {
+            *length = path.metadata().map_or(if *length > 0 { *size } else { 0 }, |file| file.len());
+        }
+        let progress = super::Progress { received: lengths.iter().sum(), total };
+        if send_message(&PullerMessage::Progress(progress)).is_err() {
+            return;
+        }
+        sleep(REPORT_INTERVAL).await;
+    }
 }
 
 impl Downloads {

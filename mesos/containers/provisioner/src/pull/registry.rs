@@ -15,11 +15,12 @@ use mesos_images::manifest::{
 };
 use mesos_images::{Digest, Endpoint, Login};
 use reqwest::header::ACCEPT;
+use reqwest::{Method, Response};
 use stout::error::chain;
 use tokio::sync::OnceCell;
 
 pub(super) use self::client::{Client, HttpError, RegistryError};
-use super::{Image, Request, has_digest};
+use super::{Image, Pulled, Request, has_digest};
 
 /// The maximum number of manifests and indexes that are fetched for one image.
 const DOCUMENTS_MAX: usize = 32;
@@ -46,6 +47,10 @@ impl Server {
         self.client.get_or_init(|| connect().map_err(Arc::new)).await.as_ref().map_err(Arc::clone)
     }
 
+    pub(super) fn login(&self) -> Option<&Login> {
+        self.login.as_ref()
+    }
+
     /// Adds a failure of this server to `errors`, unless another login had the same one.
     pub(super) fn report(&self, error: &RegistryError, errors: &mut ServerErrors) {
         errors.0.push(format!("{}: {}", self.endpoint.host, chain(error)));
@@ -53,11 +58,18 @@ impl Server {
     }
 }
 
+/// What the first server that has an image says about it.
+pub(super) enum Resolved {
+    /// The name still stands for the stored image.
+    Unchanged(Pulled),
+    Image(Image),
+}
+
 /// Tries `servers` in order. Returns the resolved image, and the servers from the first that has it onward.
 pub(super) async fn find(
     request: &Request,
     servers: &[(Endpoint, Option<Login>)],
-) -> Result<(Image, Arc<[Server]>), ServerErrors> {
+) -> Result<(Resolved, Arc<[Server]>), ServerErrors> {
     let mut servers = servers.iter().cloned().map(|(endpoint, login)| Server {
         endpoint,
         login,
@@ -76,8 +88,25 @@ pub(super) async fn find(
 }
 
 impl Client {
+    async fn resolve(&self, request: &Request) -> Result<Resolved, RegistryError> {
+        if let Some(stored) = &request.stored
+            && stored.name_digest.is_some()
+            && self.current_digest(request).await == stored.name_digest
+        {
+            return Ok(Resolved::Unchanged(stored.clone()));
+        }
+        self.read_image(request).await.map(Resolved::Image)
+    }
+
+    /// Asks for the digest alone, which Docker Hub does not count as a pull. A registry need not support that.
+    async fn current_digest(&self, request: &Request) -> Option<Digest> {
+        let reference = request.image.digest().or(request.image.tag()).unwrap_or("latest");
+        let accept = Some((ACCEPT, MEDIA_TYPES.join(", ")));
+        announced_digest(&self.request(Method::HEAD, &format!("manifests/{reference}"), accept).await.ok()?)
+    }
+
     /// Searches depth first through the indexes for the manifest of this platform.
-    async fn resolve(&self, request: &Request) -> Result<Image, RegistryError> {
+    async fn read_image(&self, request: &Request) -> Result<Image, RegistryError> {
         let mut candidates = vec![request.image.digest().map(str::parse::<Digest>).transpose()?];
         let mut mismatch = String::new();
         let mut name_digest = None;
@@ -120,8 +149,7 @@ impl Client {
         let reference = wanted.as_ref().map(Digest::as_str).or(tag).unwrap_or("latest");
         let accept = Some((ACCEPT, MEDIA_TYPES.join(", ")));
         let response = self.get(&format!("manifests/{reference}"), accept).await?;
-        let announced = response.headers().get("docker-content-digest");
-        let announced = announced.and_then(|digest| digest.to_str().ok()?.parse::<Digest>().ok());
+        let announced = announced_digest(&response);
         let bytes = self.read(response, "the manifest").await?;
         let document = Document::parse(&bytes)?;
         // The digest of a signed schema 1 manifest excludes the signatures.
@@ -156,4 +184,8 @@ impl Client {
         }
         Ok(bytes)
     }
+}
+
+fn announced_digest(response: &Response) -> Option<Digest> {
+    response.headers().get("docker-content-digest")?.to_str().ok()?.parse().ok()
 }

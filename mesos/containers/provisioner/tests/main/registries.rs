@@ -2,7 +2,8 @@
 
 use std::collections::{HashMap, HashSet};
 use std::net::SocketAddr;
-use std::sync::Mutex;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
 
 use mesos_api::v1::{ContainerId, Secret, secret};
 use mesos_images::{Credentials, Digest, Platform, Registries};
@@ -17,6 +18,8 @@ fixture::tests![
     layer_comes_from_the_registry_if_the_mirror_fails,
     identity_token_is_exchanged_with_the_requested_scope,
     agent_login_is_tried_after_the_task_login,
+    private_image_is_served_only_to_holders_of_its_login,
+    unchanged_tag_costs_no_manifest_download,
 ];
 
 fn nested_indexes_are_searched_for_the_platform() {
@@ -123,4 +126,63 @@ fn agent_login_is_tried_after_the_task_login() {
             },
         );
     }
+}
+
+fn private_image_is_served_only_to_holders_of_its_login() {
+    let registry = guarded(&["authorization: basic bwu6cmlnahq="], "");
+    let image = |password: Option<&str>| {
+        let mut image = fixture::docker(&format!("{registry}/app:1"));
+        image.docker.as_mut().unwrap().config = password.map(|password| {
+            let data = config(registry, &json!({"username": "me", "password": password})).into_bytes();
+            let value = Some(secret::Value { data });
+            Secret { r#type: Some(secret::Type::Value as i32), value, reference: None }
+        });
+        image
+    };
+    run(
+        |_| (),
+        |mut f| async move {
+            f.provisioner.provision_oci(&ContainerId::from("first"), image(Some("right"))).await.unwrap();
+            for round in 0..2 {
+                let id = |name: &str| ContainerId::from(format!("{name}-{round}").as_str());
+                for (name, password) in [("none", None), ("wrong", Some("wrong"))] {
+                    f.provisioner.provision_oci(&id(name), image(password)).await.unwrap_err();
+                    f.provisioner.provision(&id(&format!("old-{name}")), image(password)).await.unwrap_err();
+                }
+                f.provisioner.provision(&id("holder"), image(Some("right"))).await.unwrap();
+                f = f.restarted().await;
+                f.provisioner.recover(Vec::new()).await.unwrap();
+            }
+            f
+        },
+    );
+}
+
+fn unchanged_tag_costs_no_manifest_download() {
+    let fake = Arc::new(Mutex::new(Fake::of(&file("first", 10))));
+    let downloads = Arc::new(AtomicUsize::new(0));
+    let (served, counted) = (Arc::clone(&fake), Arc::clone(&downloads));
+    let registry = serve(move |request, stream| {
+        let fake = served.lock().unwrap().clone();
+        if request.head.starts_with("head ") {
+            let digest = format!("Docker-Content-Digest: {}\r\n", Digest::of(&fake.manifest));
+            return send(stream, "200 OK", &digest, b"");
+        }
+        counted.fetch_add(usize::from(request.path.contains("/manifests/")), Ordering::SeqCst);
+        fake.respond(request, stream, |stream| ok(stream, &fake.layer));
+    });
+    let mut image = fixture::docker(&format!("{registry}/app:1"));
+    image.cached = Some(false);
+    run(
+        |_| (),
+        |f| async {
+            for (container, content, expected) in [("a", "first", 1), ("b", "first", 1), ("c", "second", 2)] {
+                *fake.lock().unwrap() = Fake::of(&file(content, 10));
+                let provisioned = f.provisioner.provision(&ContainerId::from(container), image.clone()).await;
+                assert!(provisioned.unwrap().rootfs.join(content).exists());
+                assert_eq!(downloads.load(Ordering::SeqCst), expected, "{container}");
+            }
+            f
+        },
+    );
 }

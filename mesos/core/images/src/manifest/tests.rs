@@ -86,6 +86,7 @@ fn configuration_yields_runtime_defaults_and_layer_digests() {
         cmd: vec!["sh".into()],
         env: vec!["A=b".into()],
         user: Some("u".into()),
+        stop_signal: Some(String::new()),
         ..Default::default()
     };
     assert_eq!(read(&config), Ok(Configuration { runtime, contents: vec![digest("1")] }));

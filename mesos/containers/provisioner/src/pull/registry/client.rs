@@ -1,4 +1,4 @@
-//! Authenticated GET requests to one repository of a registry, following the OCI distribution specification.
+//! Authenticated requests to one repository of a registry, following the OCI distribution specification.
 
 use std::io;
 use std::path::PathBuf;
@@ -11,7 +11,7 @@ use mesos_images::manifest::{DOCUMENT_BYTES_MAX, ManifestError};
 use mesos_images::name::DOCKER_HUB;
 use mesos_images::{Endpoint, Login};
 use reqwest::header::{CONTENT_TYPE, HeaderName, RETRY_AFTER, WWW_AUTHENTICATE};
-use reqwest::{Certificate, RequestBuilder, Response, StatusCode, Url};
+use reqwest::{Certificate, Method, RequestBuilder, Response, StatusCode, Url};
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
@@ -109,7 +109,7 @@ impl Client {
         let client = Self {
             http,
             base,
-            repository: repository.to_owned(),
+            repository: format!("{}{repository}", endpoint.prefix),
             login,
             stall_timeout,
             authorization: Mutex::new(token),
@@ -127,8 +127,19 @@ impl Client {
         path: &str,
         header: Option<(HeaderName, String)>,
     ) -> Result<Response, RegistryError> {
+        self.request(Method::GET, path, header).await
+    }
+
+    /// Like [`get`](Self::get), with any method.
+    pub(super) async fn request(
+        &self,
+        method: Method,
+        path: &str,
+        header: Option<(HeaderName, String)>,
+    ) -> Result<Response, RegistryError> {
         let attempt = || async {
-            let mut request = self.http.get(format!("{}{}/{path}", self.base, self.repository));
+            let mut request =
+                self.http.request(method.clone(), format!("{}{}/{path}", self.base, self.repository));
             if let Some((name, value)) = &header {
                 request = request.header(name, value);
             }

@@ -28,8 +28,15 @@ pub(super) async fn login(name: &str, server: &str) -> Result<Login, RegistryErr
 
 async fn run(program: &str, server: &str) -> Result<Login, RegistryError> {
     let failed = |source| RegistryError::Helper { program: program.to_owned(), source };
+    let mut command = Command::new("/bin/sh");
+    // systemd gives a service no `HOME`, where helpers look for their configuration.
+    if std::env::var_os("HOME").is_none()
+        && let Ok(Some(user)) = nix::unistd::User::from_uid(nix::unistd::geteuid())
+    {
+        command.env("HOME", user.dir);
+    }
     // The puller has no umask, and helpers cache secrets in files.
-    let mut child = Command::new("/bin/sh")
+    let mut child = command
         .args(["-c", r#"umask 077 && exec "$0" get"#, program])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
