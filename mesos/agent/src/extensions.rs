@@ -1,5 +1,6 @@
 //! Prepares the container of an executor for its launch.
 
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::{ContainerId, ExecutorInfo, FrameworkInfo};
 use mesos_containerizer_api::ContainerConfig;
@@ -40,7 +41,13 @@ impl Setup {
 
 /// Sets an environment variable, overriding any variable of the same name in the command.
 fn set(config: &mut ContainerConfig, variable: Variable) {
+    let is_oci_task = config.image_is_for_task && ProcessOptions::of(&config.command).is_some();
     let own = &mut config.command.environment.get_or_insert_default().variables;
+    // The task's own variable wins, as it does in a task group.
+    if is_oci_task && own.iter().any(|own| own.name == variable.name) {
+        return;
+    }
+    config.hook_variables.insert(variable.name.clone());
     own.retain(|own| own.name != variable.name);
     match variable.r#type() {
         variable::Type::Secret => own.push(variable),

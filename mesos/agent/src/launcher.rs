@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use mesos_access::{Action, Subject, users};
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::FrameworkInfo;
-use mesos_containerizer_api::{ContainerConfig, UserPolicy};
+use mesos_containerizer_api::{ContainerClass, ContainerConfig, UserPolicy};
 use mesos_modules::Requester;
 use mesos_workload::{Executor, Framework, Workload};
 
+use crate::os;
 use crate::process::Setup;
 
 /// The origin of a launch.
@@ -53,8 +55,14 @@ impl Launcher {
         config: &mut ContainerConfig,
         user: Option<String>,
     ) -> Result<(), String> {
-        if setup.flags.use_image_user {
-            config.image_users = Some(self.user_policy(setup).await?);
+        if config.class == ContainerClass::Debug && !setup.flags.use_image_user {
+            // It matters only if the target runs as a user of its image.
+            let policy = self.user_policy(setup, &self.subject_or_framework()).await;
+            config.image_users = Some(policy.unwrap_or_else(|_| UserPolicy(Arc::new(|_| false))));
+        } else if config.class != ContainerClass::Debug && ProcessOptions::of(&config.command).is_some() {
+            self.prepare_oci_user(setup, config).await?;
+        } else if setup.flags.use_image_user {
+            config.image_users = Some(self.user_policy(setup, &self.subject).await?);
         }
         let built_in = || setup.secret_store.as_ref().map(|store| store.resolver(&self.agent_id));
         let Some(secrets) = setup.extensions.secrets.clone().or_else(built_in) else { return Ok(()) };
@@ -66,8 +74,33 @@ impl Launcher {
         secrets.resolve_for(&requester, &mut config.command, config.container.as_mut()).await
     }
 
-    async fn user_policy(&self, setup: &Setup) -> Result<UserPolicy, String> {
-        let approver = setup.authorizer.approver(&self.subject, Action::RunTask).await;
+    /// Without authentication, an executor's requests have no principal.
+    fn subject_or_framework(&self) -> Subject {
+        match self.framework.as_ref().filter(|_| self.subject.principal.is_none()) {
+            Some(framework) => Subject::maybe_named(framework.principal.clone()),
+            None => self.subject.clone(),
+        }
+    }
+
+    /// Limits the users of the image under every profile, and finds an owner for a user that the host lacks.
+    async fn prepare_oci_user(&self, setup: &Setup, config: &mut ContainerConfig) -> Result<(), String> {
+        let policy = self.user_policy(setup, &self.subject_or_framework()).await?;
+        if let Some(user) = &config.user
+            && let Some(owner) = os::owner_for(user)
+        {
+            if !policy.0(owner) {
+                return Err(format!(
+                    "user '{user}' does not exist, and run_tasks does not allow '{owner}' to own its container"
+                ));
+            }
+            config.user_without_account = config.user.replace(owner.to_owned());
+        }
+        config.image_users = Some(policy);
+        Ok(())
+    }
+
+    async fn user_policy(&self, setup: &Setup, subject: &Subject) -> Result<UserPolicy, String> {
+        let approver = setup.authorizer.approver(subject, Action::RunTask).await;
         let approver = approver.map_err(|error| format!("failed to authorize the image's user: {error}"))?;
         let framework = self.framework.clone();
         Ok(UserPolicy(Arc::new(move |user| approver.approved(&users::object(user, framework.as_ref())))))

@@ -22,7 +22,7 @@ use libprocess::Node;
 pub(crate) use local_volumes::LocalVolumes;
 use mesos_api::v1::Resource;
 use mesos_containerizer_api::{Containerizer, CsiVolumesHandle, Helper, Logs};
-pub(crate) use mesos_linux_containerizer::remove_sandbox;
+pub(crate) use mesos_linux_containerizer::{owner_for, remove_sandbox};
 use mesos_modules::Extensions;
 pub(crate) use mesos_provisioner::{Backend, Provisioner};
 use tracing::warn;

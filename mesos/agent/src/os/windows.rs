@@ -71,6 +71,10 @@ pub(crate) fn default_runtime_dir() -> PathBuf {
     PathBuf::from(std::env::var_os("ProgramData").unwrap_or_default()).join(r"mesos\runtime")
 }
 
+pub(crate) fn owner_for(_: &str) -> Option<&'static str> {
+    None
+}
+
 pub(crate) fn default_volume_plugins_dir() -> String {
     String::new()
 }

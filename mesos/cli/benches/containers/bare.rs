@@ -10,8 +10,8 @@ use std::process::Command;
 use anyhow::{Result, ensure};
 use mesos_linux::cgroups::{self, Cgroup, Hierarchies};
 use mesos_linux::mounts;
-use mesos_linux::namespaces::{Children, Namespace, start_in};
-use mesos_linux::process::{Forked, fork};
+use mesos_linux::namespaces::{Children, Namespace, fork_in};
+use mesos_linux::process::Forked;
 use nix::sys::wait::{WaitStatus, waitpid};
 
 use crate::workspace::{COMMAND, DEVICES, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, VIRTUAL, Workspace};
@@ -41,7 +41,7 @@ pub(crate) fn run(workspace: &Workspace, count: usize) -> Result<()> {
             fs::create_dir(cgroup.path())?;
             limits.iter().try_for_each(|(file, value)| cgroup.write(file, value))?;
         }
-        let Forked::Parent(child) = start_in(&Children::New, fork)? else {
+        let Forked::Parent(child) = fork_in(&Children::New)? else {
             let Err(error) = enter_container(&cgroups, bundle);
             return Err(error);
         };

@@ -92,6 +92,12 @@ pub struct ContainerConfig {
     pub privileged: bool,
     /// The users that the image's `USER` may select. `None` allows all.
     pub image_users: Option<UserPolicy>,
+    /// The user that was asked for, if the host lacks it. `user` then only owns the container, and a process with
+    /// [`ProcessOptions`](mesos_api::oci::ProcessOptions) runs as this user of its image.
+    pub user_without_account: Option<String>,
+    /// The names of the variables that hooks have added. A process with those options gets them, and also those of its
+    /// parent.
+    pub hook_variables: BTreeSet<String>,
 }
 
 /// Decides whether a process may run as a user, given as a name of the host, as `UID` or as `UID:GID`.

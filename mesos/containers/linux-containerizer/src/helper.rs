@@ -35,6 +35,7 @@ mod stdin;
 mod supervisor;
 mod switchboard;
 mod task;
+mod user;
 pub(crate) mod zygote;
 
 use std::ffi::OsString;

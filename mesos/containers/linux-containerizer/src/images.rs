@@ -35,9 +35,11 @@ pub(crate) async fn provision(
     provisioner: Provisioner,
     id: v1::ContainerId,
     wanted: ImageRequests,
+    is_oci_process: bool,
 ) -> Result<Images, ContainerError> {
+    let provision = if is_oci_process { Provisioner::provision_oci } else { Provisioner::provision };
     let made: Vec<_> =
-        wanted.into_iter().map(|(purpose, image)| (purpose, provisioner.provision(&id, image))).collect();
+        wanted.into_iter().map(|(purpose, image)| (purpose, provision(&provisioner, &id, image))).collect();
     let mut images = Images::default();
     for (purpose, made) in made {
         let failed = |source: FutureError| ContainerError::Image { id: id.value.clone(), source };

@@ -11,9 +11,11 @@ use std::time::Duration;
 
 use mesos_api::v1;
 use mesos_modules::Extension;
+pub use names::IMAGES_AUTO;
 pub use options::{IsolationOptions, PortRange};
 use stout::error::chain;
 
+use crate::cgroup_view::Views;
 use crate::devices::DeviceOwners;
 use crate::isolator::gpu::Gpu;
 use crate::isolator::{
@@ -23,9 +25,9 @@ use crate::isolator::{
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
 use crate::proxy_process::ProxyIsolator;
-use crate::runtime::RuntimeDir;
+use crate::runtime::{Record, RuntimeDir};
 use crate::usage::Processes;
-use crate::{ContainerError, Termination};
+use crate::{ContainerError, Termination, oci_process};
 
 /// The name of isolator modules in error messages.
 const MODULE: &str = "module";
@@ -52,10 +54,13 @@ pub struct Isolation(Arc<Inner>);
 
 struct Inner {
     names: Vec<&'static str>,
+    /// Those of `names` that apply only to containers with images.
+    for_images: Vec<&'static str>,
     launcher: Option<LinuxLauncher>,
     isolators: Vec<(&'static str, Box<dyn Isolator>)>,
     proxy_isolators: Vec<(&'static str, Box<dyn Isolator>)>,
     device_owners: DeviceOwners,
+    views: Views,
 }
 
 impl fmt::Debug for Isolation {
@@ -84,8 +89,10 @@ impl Isolation {
         modules: Vec<Extension<dyn mesos_modules::Isolator>>,
     ) -> Result<Self, IsolationError> {
         let rejected = |flag| move |error: BoxError| IsolationError { flag, reason: chain(&*error) };
-        let names =
+        let mut names =
             names::resolve(&options).map_err(|reason| IsolationError { flag: "isolation", reason })?;
+        let for_images = names::for_images(&options, &names);
+        names.extend(&for_images);
         options.isolation = names.join(",");
         let launcher = launcher(&options).map_err(rejected("launcher"))?;
         let mut isolators = Vec::new();
@@ -99,6 +106,13 @@ impl Isolation {
                 }),
                 Creation::Unsupported(_) | Creation::Ignored(_) => continue,
             };
+            if let Err(error) = &created
+                && for_images.contains(&row.name)
+                && is_limiting(row.name)
+            {
+                tracing::debug!(isolator = row.name, problem = %chain(&**error), "containers with images get no limit");
+                continue;
+            }
             let isolator = created.map_err(|error| {
                 let reason = format!("'{}' cannot be used: {}", row.name, chain(&*error));
                 IsolationError { flag: "isolation", reason }
@@ -118,7 +132,16 @@ impl Isolation {
         let private = private_sandboxes::create(&options);
         isolators.extend(private.map_err(rejected("private_sandboxes"))?.map(|it| ("private sandboxes", it)));
         let device_owners = DeviceOwners::new(&options.work_dir);
-        Ok(Self(Arc::new(Inner { names, launcher, isolators, proxy_isolators, device_owners })))
+        let views = Views::new(&options.cgroups_root);
+        Ok(Self(Arc::new(Inner {
+            names,
+            for_images,
+            launcher,
+            isolators,
+            proxy_isolators,
+            device_owners,
+            views,
+        })))
     }
 
     /// Creates an isolation that enforces nothing: it tracks processes by ancestry and measures their usage.
@@ -159,12 +182,29 @@ impl Isolation {
 
     /// Returns a field of `container` that would have no effect, and the isolator that it needs.
     pub(crate) fn missing_for(&self, container: &v1::ContainerInfo) -> Option<(&'static str, &'static str)> {
-        requirements::of(container).find(|(_, isolator)| !self.0.names.contains(isolator))
+        let has_image = container.mesos.as_ref().is_some_and(|mesos| mesos.image.is_some());
+        let applies =
+            |name: &&str| self.0.names.contains(name) && (has_image || !self.0.for_images.contains(name));
+        requirements::of(container).find(|(_, isolator)| !applies(isolator))
     }
 
     /// Returns the isolators that apply to a container.
-    fn of(&self, subject: &Subject) -> &[(&'static str, Box<dyn Isolator>)] {
-        if subject.record.stand_in { &self.0.proxy_isolators } else { &self.0.isolators }
+    fn of<'a>(
+        &'a self,
+        subject: &'a Subject,
+    ) -> impl DoubleEndedIterator<Item = &'a (&'static str, Box<dyn Isolator>)> {
+        let all = if subject.record.stand_in { &self.0.proxy_isolators } else { &self.0.isolators };
+        all.iter().filter(|(name, _)| self.applies(name, &subject.record))
+    }
+
+    fn applies(&self, name: &str, record: &Record) -> bool {
+        let for_images = &self.0.for_images;
+        if for_images.contains(&name) {
+            // The cgroups of a nested container are within those of its root.
+            return if is_limiting(name) { record.root_runs_images } else { record.has_image };
+        }
+        let is_replaced = name.starts_with("filesystem/") && for_images.contains(&"filesystem/linux");
+        !(is_replaced && record.has_image)
     }
 
     /// Recovers containers after an agent restart and destroys the cgroups of unknown ones.
@@ -174,10 +214,17 @@ impl Isolation {
             subjects.iter().cloned().partition(|it| it.record.stand_in);
         for (isolators, subjects) in [(&self.0.isolators, isolated), (&self.0.proxy_isolators, proxies)] {
             for (name, isolator) in isolators {
-                let recovered = isolator.recover(&subjects);
+                let own: Vec<_> =
+                    subjects.iter().filter(|it| self.applies(name, &it.record)).cloned().collect();
+                let recovered = isolator.recover(&own);
                 problems.extend(recovered.err().map(|problem| format!("{name}: {}", chain(&*problem))));
             }
         }
+        // An earlier agent may have raised a limit without its copies.
+        subjects
+            .iter()
+            .filter(|subject| subject.id.is_root())
+            .for_each(|subject| self.0.views.update(subject));
         if let Some(launcher) = &self.0.launcher {
             let known: BTreeSet<_> = subjects.iter().map(|subject| subject.id.clone()).collect();
             problems.extend(launcher.destroy_orphans(&known, timeout));
@@ -221,6 +268,8 @@ impl Isolation {
             }
         }
         self.assign_devices(launch.subject)?;
+        self.0.views.prepare(launch, &mut info).map_err(isolator_error(launch.subject, "cgroups"))?;
+        oci_process::resolve(launch, &mut info).map_err(isolator_error(launch.subject, "docker/runtime"))?;
         Ok(info)
     }
 
@@ -229,11 +278,11 @@ impl Isolation {
     }
 
     pub(crate) fn watch(&self, subject: &Subject) -> Vec<LimitWatch> {
-        self.of(subject).iter().filter_map(|(_, isolator)| isolator.watch(subject)).collect()
+        self.of(subject).filter_map(|(_, isolator)| isolator.watch(subject)).collect()
     }
 
     pub(crate) fn limitation(&self, subject: &Subject) -> Option<Termination> {
-        self.of(subject).iter().find_map(|(_, isolator)| isolator.limitation(subject))
+        self.of(subject).find_map(|(_, isolator)| isolator.limitation(subject))
     }
 
     pub(crate) fn update(&self, subject: &Subject) -> Result<(), ContainerError> {
@@ -241,6 +290,7 @@ impl Isolation {
         for &(name, ref isolator) in self.of(subject) {
             isolator.update(subject).map_err(isolator_error(subject, name))?;
         }
+        self.0.views.update(subject);
         Ok(())
     }
 
@@ -309,13 +359,17 @@ impl Isolation {
         }
         // Restore the devices while they are still published.
         problems.extend(self.0.device_owners.restore(&subject.id).err().map(|error| error.to_string()));
-        for (name, isolator) in self.of(subject).iter().rev() {
+        for (name, isolator) in self.of(subject).rev() {
             problems.extend(
                 isolator.cleanup(subject).err().map(|problem| format!("{name}: {}", chain(&*problem))),
             );
         }
         problems
     }
+}
+
+fn is_limiting(isolator: &str) -> bool {
+    isolator.starts_with("cgroups/")
 }
 
 /// Returns a constructor of an isolator's error for use with `map_err`.

@@ -23,11 +23,12 @@ use std::path::PathBuf;
 use std::pin::Pin;
 
 pub(crate) use cgroups::built_in;
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::{ContainerStatus, LinuxInfo, ResourceStatistics, Volume};
 use mesos_containerizer_api::Id;
 pub(crate) use table::{Creation, ISOLATORS};
 use tokio::sync::watch;
-pub(crate) use volumes::groups as volume_groups;
+pub(crate) use volumes::{groups as volume_groups, persistent as persistent_volume};
 
 use crate::helper::Spec;
 use crate::isolation::IsolationOptions;
@@ -88,6 +89,8 @@ impl Subject {
 pub(crate) struct Launch<'a> {
     pub(crate) subject: &'a Subject,
     pub(crate) config: &'a ContainerConfig,
+    /// The options of its process, if it has an image.
+    pub(crate) process: Option<&'a ProcessOptions>,
     /// The parent of a nested container.
     pub(crate) parent: Option<&'a Subject>,
     /// A channel that closes when the container is destroyed.

@@ -3,20 +3,24 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use mesos_api::v1::CommandInfo;
 use mesos_linux::KernelError;
 use mesos_linux::capabilities::Capabilities;
 use mesos_linux::cgroups::{Cgroup, DeviceRule, Version};
 use mesos_linux::namespaces::{Children, Namespace};
 use mesos_linux::process::Identity;
 use mesos_linux::seccomp::Filters;
-use mesos_provisioner::RuntimeConfig;
+use mesos_provisioner::{NoCommand, RuntimeConfig};
+use nix::sys::signal::Signal;
 use serde::{Deserialize, Serialize};
 
+use crate::cgroup_view::CgroupView;
 use crate::gpus::Hook;
+use crate::oci_process::OciProcess;
 
 /// The child cgroup that holds a container's processes in cgroups v2, where a cgroup that limits its children
 /// cannot contain processes.
-const LEAF: &str = "leaf";
+pub(crate) const LEAF: &str = "leaf";
 
 /// The isolation settings of a container's first process, in the order in which they are applied.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
@@ -35,6 +39,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) hostname: Option<String>,
     /// The mounts to create. Requires a new mount namespace.
     pub(crate) mounts: Vec<Mount>,
+    /// What a container with an image finds in `/sys/fs/cgroup`. Earlier releases could not read a new kind of mount.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) cgroup_view: Option<CgroupView>,
     /// The mount namespace whose `/dev/shm` the container shares.
     #[serde(default)]
     pub(crate) shared_memory_of: Option<PathBuf>,
@@ -68,6 +75,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) seccomp: Filters,
     /// The image's runtime configuration.
     pub(crate) image: Option<RuntimeConfig>,
+    /// The resolved settings of a process with `ProcessOptions`, which take precedence over the others.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) process: Option<OciProcess>,
     /// The indexes of the container's volumes that an isolator has handled.
     #[serde(skip)]
     pub(crate) volumes: BTreeSet<usize>,
@@ -135,7 +145,30 @@ impl LaunchInfo {
 
     /// Returns the command's working directory, if the image specifies one.
     pub(crate) fn working_directory(&self) -> Option<PathBuf> {
-        Some(Path::new("/").join(self.image.as_ref()?.working_dir.as_ref()?))
+        match &self.process {
+            Some(process) => Some(process.directory.clone()),
+            None => Some(Path::new("/").join(self.image.as_ref()?.working_dir.as_ref()?)),
+        }
+    }
+
+    /// Returns the command to run, with the parts that it leaves to the image.
+    pub(crate) fn complete(&self, command: &CommandInfo) -> Result<CommandInfo, NoCommand> {
+        match (&self.image, &self.process) {
+            (Some(image), Some(_)) => image.docker_command(command),
+            (Some(image), None) => image.command(command),
+            (None, _) => Ok(command.clone()),
+        }
+    }
+
+    /// Returns the signal that the command gets in place of `SIGTERM`.
+    pub(crate) fn stop_signal(&self) -> Signal {
+        let signal = self.process.as_ref().and_then(|process| Signal::try_from(process.stop_signal).ok());
+        signal.unwrap_or(Signal::SIGTERM)
+    }
+
+    /// Returns the signal that stops the container's first process. Process 1 translates `SIGTERM` itself.
+    pub(crate) fn first_process_stop_signal(&self) -> Signal {
+        if self.children == Children::New { Signal::SIGTERM } else { self.stop_signal() }
     }
 
     /// Returns the host path of the container's root filesystem.
@@ -143,8 +176,16 @@ impl LaunchInfo {
         self.rootfs.as_deref().unwrap_or(Path::new("/"))
     }
 
+    /// Returns the identity of a process with `ProcessOptions`.
+    pub(crate) fn process_identity(&self) -> Option<Identity> {
+        Some(self.process.as_ref()?.ids.as_ref()?.identity().with_groups(&self.groups))
+    }
+
     /// Returns the command's identity. An image's user writes to the sandbox through its owner's group.
     pub(crate) fn identity(&self, owner: Identity) -> Identity {
+        if let Some(identity) = self.process_identity() {
+            return identity;
+        }
         let identity = match self.image_user {
             Some((user, group)) => {
                 Identity { user: user.into(), group: group.into(), groups: vec![owner.group] }

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1;
 use mesos_api::v1::environment::variable;
 use mesos_containerizer_api::Id;
@@ -16,7 +17,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::unix::pipe;
 use tokio::sync::watch;
 use zygotes::Supervisor;
-pub(crate) use zygotes::Zygotes;
+pub(crate) use zygotes::{Zygote, Zygotes};
 
 use crate::helper::{FETCHED, LAUNCHER, Spec, SwitchboardSpec, TASK};
 use crate::isolator::{Launch, LimitWatch, Subject};
@@ -25,7 +26,7 @@ use crate::logger::{self, Copies};
 use crate::runtime::{ContainerDir, RuntimeDir};
 use crate::volumes::VolumeChange;
 use crate::watch::Identity;
-use crate::{ContainerClass, ContainerConfig, ContainerError, Options, WindowSize, sandbox};
+use crate::{ContainerClass, ContainerConfig, ContainerError, Options, WindowSize, rootless, sandbox};
 
 /// Longer responses from a helper are truncated.
 const RESPONSE_SIZE_MAX: u64 = 128 * 1024;
@@ -33,12 +34,17 @@ const RESPONSE_SIZE_MAX: u64 = 128 * 1024;
 /// The executor's authentication token, which must not reach programs from its task's image.
 const EXECUTOR_TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
+/// Tells the command executor to stop its task with the signal of this number, and to send it only to the task's
+/// main process.
+const TASK_STOP_SIGNAL: &str = "MESOS_TASK_STOP_SIGNAL";
+
 pub(crate) const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// Everything needed to start a container.
 pub(crate) struct Plan {
     pub(crate) id: Id,
     pub(crate) config: ContainerConfig,
+    pub(crate) process: Option<ProcessOptions>,
     /// The setup that its persistent volumes need.
     pub(crate) volumes: VolumeChange,
     /// The sandbox; for a debug container, that of its parent.
@@ -119,6 +125,7 @@ fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
     let launch = Launch {
         subject: &plan.subject,
         config: &plan.config,
+        process: plan.process.as_ref(),
         parent: plan.within.as_ref(),
         alive: &plan.alive,
     };
@@ -141,7 +148,7 @@ fn spec(
 ) -> Result<Spec, ContainerError> {
     let rejected = |what: String| ContainerError::Unsupported { id: plan.id.to_string(), what };
     let mut command = match &isolation.image {
-        Some(image) => image.command(&plan.config.command).map_err(|error| rejected(error.to_string()))?,
+        Some(_) => isolation.complete(&plan.config.command).map_err(|error| rejected(error.to_string()))?,
         None if plan.config.command.value.as_deref().unwrap_or_default().is_empty() => {
             return Err(rejected(
                 "the command is empty, and using the image's command requires --isolation=docker/runtime"
@@ -159,6 +166,9 @@ fn spec(
     let mut environment = environment(plan, &isolation, task.is_some() || plan.subject.record.stand_in)?;
     if task.is_some() {
         environment.insert(LAUNCHER.into(), task_launcher(plan, options));
+    }
+    if let Some(process) = task.as_ref().and_then(|task| task.process.as_ref()) {
+        environment.insert(TASK_STOP_SIGNAL.into(), process.stop_signal.to_string());
     }
     let process_list = match &isolation.launcher {
         Some(cgroup) => ProcessList::Cgroup(cgroup.path().to_owned()),
@@ -181,15 +191,18 @@ fn spec(
     };
     // The spec stores the environment only once, already merged.
     command.environment = None;
+    // Inside the agent's user namespace, its user is root.
+    let is_root_inside = |user: &String| plan.subject.record.has_image && rootless::user() == Some(user);
     Ok(Spec {
+        hook_variables: hook_variables(&plan.config, &isolation),
         command: mesos_api::json::to_string(&command),
         environment,
         sandbox: plan.sandbox.clone(),
         log_directory: plan.log_directory.clone(),
-        user: plan.config.user.clone(),
+        user: plan.config.user.clone().filter(|user| !is_root_inside(user)),
         fetcher: options.fetcher.clone(),
         fetcher_cache: options.fetcher_cache.clone(),
-        cache_owner: cache_owner(plan),
+        cache_owner: cache_owner(plan, task.as_ref().unwrap_or(&isolation)),
         stdout: logs.stdout,
         stderr: logs.stderr,
         copies,
@@ -204,8 +217,11 @@ fn spec(
 
 /// Returns the owner of the cache entries that a container uses. A nested container's downloads can be
 /// tampered with by the other containers under its root, so they are not shared outside that root.
-fn cache_owner(plan: &Plan) -> String {
-    let user = plan.config.user.clone().unwrap_or_default();
+fn cache_owner(plan: &Plan, workload: &LaunchInfo) -> String {
+    let mut user = plan.config.user.clone().unwrap_or_default();
+    if let Some(identity) = workload.process_identity() {
+        user = format!("{user}:{}", identity.user);
+    }
     if plan.id.is_root() { user } else { format!("{user}\0{}", plan.id.root()) }
 }
 
@@ -246,16 +262,31 @@ fn task_launcher(plan: &Plan, options: &Options) -> String {
     words.join("\n")
 }
 
-/// Merges the base environment, the sandbox variable, the isolators' variables and the command's own. Later
-/// ones take precedence.
-///
-/// A proxy process, or a command whose image applies to its task, keeps running as root and must not receive
-/// any of the task's variables.
+/// Returns the variables of the container's command.
 fn environment(
     plan: &Plan,
     isolation: &LaunchInfo,
     stays_root: bool,
 ) -> Result<BTreeMap<String, String>, ContainerError> {
+    let environment = match &isolation.process {
+        Some(process) => process.environment.clone(),
+        None => merge_variables(plan, isolation, stays_root),
+    };
+    for (name, value) in &environment {
+        if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {
+            let what = format!("invalid name or value for environment variable '{}'", name.escape_debug());
+            return Err(ContainerError::Unsupported { id: plan.id.to_string(), what });
+        }
+    }
+    Ok(environment)
+}
+
+/// Merges the base environment, the sandbox variable, the isolators' variables and the command's own. Later
+/// ones take precedence.
+///
+/// A proxy process, or a command whose image applies to its task, keeps running as root and must not receive
+/// any of the task's variables.
+fn merge_variables(plan: &Plan, isolation: &LaunchInfo, stays_root: bool) -> BTreeMap<String, String> {
     let mut environment = match plan.config.class {
         // A debug container inherits its parent's environment.
         ContainerClass::Debug => parent_environment(&plan.subject.directory),
@@ -269,17 +300,17 @@ fn environment(
         environment.extend(plain_variables(&plan.config.command));
     }
     environment.entry("PATH".into()).or_insert_with(|| DEFAULT_PATH.into());
-    for (name, value) in &environment {
-        if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {
-            let what = format!("invalid name or value for environment variable '{}'", name.escape_debug());
-            return Err(ContainerError::Unsupported { id: plan.id.to_string(), what });
-        }
-    }
-    Ok(environment)
+    environment
+}
+
+/// Returns the variables that hooks have added, with the values of secrets.
+pub(crate) fn hook_variables(config: &ContainerConfig, isolation: &LaunchInfo) -> BTreeMap<String, String> {
+    let value = |name| config.environment.get(name).or_else(|| isolation.environment.get(name));
+    config.hook_variables.iter().filter_map(|name| Some((name.clone(), value(name)?.clone()))).collect()
 }
 
 /// Returns the command's variables, except secrets, which an isolator resolves.
-fn plain_variables(command: &v1::CommandInfo) -> BTreeMap<String, String> {
+pub(crate) fn plain_variables(command: &v1::CommandInfo) -> BTreeMap<String, String> {
     let all = command.environment.iter().flat_map(|environment| &environment.variables);
     let plain = all.filter(|variable| variable.r#type() != variable::Type::Secret);
     plain.map(|variable| (variable.name.clone(), variable.value().to_owned())).collect()
@@ -288,8 +319,12 @@ fn plain_variables(command: &v1::CommandInfo) -> BTreeMap<String, String> {
 fn start(plan: &Plan, options: &Options, zygotes: &Zygotes, spec: &Spec) -> Result<Spawned, ContainerError> {
     let helper = &options.helper;
     let start = || {
+        let directory = &plan.subject.directory;
         let Supervisor { process, go, response } =
-            zygotes.supervisor(helper, spec.isolation.leaves_host_root(), &plan.subject.directory)?;
+            match rootless::zygote().filter(|_| !plan.subject.record.has_image) {
+                Some(outside) => outside.fork(directory)??,
+                None => zygotes.supervisor(helper, spec.isolation.leaves_host_root(), directory)?,
+            };
         let (go, response) =
             (pipe::Sender::from_owned_fd(go.into())?, pipe::Receiver::from_owned_fd(response.into())?);
         io::Result::Ok(Spawned { process, handshake: Handshake { go, response }, limit_watches: Vec::new() })

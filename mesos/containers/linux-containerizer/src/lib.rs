@@ -43,21 +43,25 @@
 
 mod ancestry;
 mod apache;
+mod cgroup_view;
 mod containerizer;
 mod devices;
 mod freezer;
 pub mod gpus;
 mod helper;
+mod image_accounts;
 mod images;
 mod isolation;
 mod isolator;
 mod launch_info;
 mod launcher;
 mod logger;
+mod oci_process;
 mod options;
 mod process;
 mod program;
 mod proxy_process;
+pub mod rootless;
 mod runtime;
 mod sandbox;
 mod switchboard;
@@ -69,13 +73,14 @@ mod watch;
 pub use apache::apache_mesos_processes;
 pub use containerizer::start;
 pub use helper::{PULL, launch_main};
-pub use isolation::{Isolation, IsolationError, IsolationOptions, PortRange};
+pub use isolation::{IMAGES_AUTO, Isolation, IsolationError, IsolationOptions, PortRange};
 pub use mesos_containerizer_api::{
     AttachError, Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerInput,
     ContainerOutput, ContainerState, ContainerSummary, Containerizer, CsiVolumes, CsiVolumesHandle, Helper,
     Launched, Logs, Output, Recovered, Rotation, Signal, StandaloneSandboxes, Termination, Volume,
     WindowSize,
 };
+pub use oci_process::owner_for;
 pub use options::Options;
 pub use proxy_process::ProxyProcess;
 pub use sandbox::remove_sandbox;

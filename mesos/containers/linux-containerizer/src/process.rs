@@ -13,6 +13,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use libprocess::{Context, Future, Process, Promise, Time};
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1;
 use mesos_containerizer_api::{ContainerSummary, Id, Metrics, Timeline};
 use nix::sys::signal::{Signal, kill};
@@ -23,6 +24,7 @@ use tracing::{info, warn};
 use update::Update;
 
 use crate::ancestry::Scanner;
+use crate::helper::Spec;
 use crate::images::{self, Images};
 use crate::isolator::{LimitWatch, Subject};
 use crate::launcher::{self, Plan, Spawned, Zygotes};
@@ -221,10 +223,18 @@ impl ContainerizerProcess {
                 (if debug { parent.record.directory.clone() } else { own.clone() }, own)
             }
         };
+        let is_debug = config.class == ContainerClass::Debug;
+        let process = ProcessOptions::of(&config.command).filter(|_| !is_debug && config.stand_in.is_none());
+        let has_image =
+            !images::wanted(&config).is_empty() || is_debug && parent.is_some_and(|it| it.record.has_image);
         let record = Record {
+            has_image,
+            root_runs_images: parent
+                .map_or(has_image || process.is_some(), |parent| parent.record.root_runs_images),
+            keeps_volume_owners: process.as_ref().is_some_and(|process| process.prepares_volumes),
             directory: sandbox.clone(),
             user: config.user.clone(),
-            debug: config.class == ContainerClass::Debug,
+            debug: is_debug,
             standalone: config.standalone,
             attachable: launcher::switchboard(&config).is_some(),
             resources: config.resources.clone().into(),
@@ -235,12 +245,27 @@ impl ContainerizerProcess {
                 .is_some_and(|parent| parent.record.bounded_apart || !config.resources.is_empty()),
             stand_in: config.stand_in.is_some(),
         };
-        let volumes = VolumeChange::new(&BTreeSet::new(), &config.volumes, &self.volumes_used_by_others(&id));
+        let volumes = VolumeChange::new(
+            &BTreeSet::new(),
+            &config.volumes,
+            &self.volumes_with_fixed_owners(&id, &record),
+        );
         let subject = Subject::new(&self.runtime, &id, record);
         let within = id.parent().zip(parent);
         let within = within.map(|(id, parent)| Subject::new(&self.runtime, &id, parent.record.clone()));
         let parent = parent.map(|parent| parent.log_directory.clone());
-        Ok(Some(Plan { id, config, volumes, sandbox, parent, log_directory, subject, within, alive }))
+        Ok(Some(Plan {
+            id,
+            config,
+            process,
+            volumes,
+            sandbox,
+            parent,
+            log_directory,
+            subject,
+            within,
+            alive,
+        }))
     }
 
     /// Destroys a container when it exceeds one of its limits.
@@ -279,7 +304,7 @@ impl ContainerizerProcess {
         match self.options.provisioner.clone() {
             Some(provisioner) if !wanted.is_empty() => {
                 self.enter(cx, &id, ContainerState::Provisioning);
-                let images = images::provision(provisioner, id.to_wire(), wanted);
+                let images = images::provision(provisioner, id.to_wire(), wanted, plan.process.is_some());
                 cx.run(images, move |p, cx, images| p.provisioned(cx, plan, images));
             }
             _ => self.spawn(cx, plan),
@@ -503,6 +528,9 @@ fn summary(id: &Id, container: &Container, now: Time) -> ContainerSummary {
 /// neither is running.
 fn kill_command(directory: &ContainerDir, helper: Identity, signal: Signal, scanner: &Scanner) -> bool {
     let Ok(Some(command)) = directory.read_number::<u32>(ContainerDir::COMMAND_PID) else { return false };
+    let spec =
+        (signal == Signal::SIGTERM).then(|| directory.read_json::<Spec>(ContainerDir::LAUNCH_INFO).ok()?);
+    let signal = spec.flatten().map_or(signal, |spec| spec.isolation.first_process_stop_signal());
     // The pid may have been reused, so check that the process is the helper's child.
     match proc::stat(command) {
         Ok(Some(stat)) if stat.ppid == helper.pid && !stat.has_exited() => {

@@ -245,6 +245,15 @@ pub(crate) struct Record {
     /// Whether its command is a proxy process for a container in an external runtime.
     #[serde(default)]
     pub(crate) stand_in: bool,
+    /// Whether it, or the container that it debugs, has an image.
+    #[serde(default)]
+    pub(crate) has_image: bool,
+    /// Whether its root container has an image, or is the executor of a group with images.
+    #[serde(default)]
+    pub(crate) root_runs_images: bool,
+    /// Whether the owners of its volumes are left to a process with `ProcessOptions`.
+    #[serde(default)]
+    pub(crate) keeps_volume_owners: bool,
 }
 
 impl Record {

@@ -9,11 +9,11 @@ use std::path::{Component, Path};
 use nix::errno::Errno;
 use nix::fcntl::{AtFlags, OFlag, open, openat, readlinkat};
 use nix::sys::stat::{Mode, mkdirat};
-use nix::unistd::{Gid, Uid, UnlinkatFlags, User, fchown, geteuid, symlinkat, unlinkat};
+use nix::unistd::{Gid, Uid, UnlinkatFlags, User, fchown, symlinkat, unlinkat};
 
 /// Returns the owner for a sandbox, or `None` if no user is given or this process is not root.
 pub(crate) fn owner(user: Option<&str>) -> io::Result<Option<(Uid, Gid)>> {
-    let Some(name) = user.filter(|_| geteuid().is_root()) else { return Ok(None) };
+    let Some(name) = user.filter(|_| crate::rootless::is_privileged()) else { return Ok(None) };
     match User::from_name(name)? {
         Some(user) => Ok(Some((user.uid, user.gid))),
         None => Err(io::Error::new(io::ErrorKind::NotFound, format!("user '{name}' does not exist"))),
@@ -167,6 +167,8 @@ pub(crate) fn remove_nested(parent: &Path, name: &str) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use std::os::unix::fs::{MetadataExt, symlink};
+
+    use nix::unistd::geteuid;
 
     use super::*;
 

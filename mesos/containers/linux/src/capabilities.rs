@@ -32,6 +32,12 @@ impl Capabilities {
         Self(self.0 & !other.0)
     }
 
+    /// Returns the capabilities that are in both sets.
+    #[must_use]
+    pub fn intersection(self, other: Self) -> Self {
+        Self(self.0 & other.0)
+    }
+
     /// Returns the calling thread's effective set.
     ///
     /// # Errors

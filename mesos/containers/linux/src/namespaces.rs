@@ -1,14 +1,18 @@
 //! Linux namespaces.
 
 use std::fs::File;
-use std::io;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use nix::sched::{CloneFlags, setns, unshare};
 use nix::sys::statfs::{NSFS_MAGIC, statfs};
+use nix::sys::wait::waitpid;
+use nix::unistd::Pid;
 use serde::{Deserialize, Serialize};
 
 use crate::KernelError;
+use crate::process::{Forked, exit, fork};
+use crate::user_namespace::Ids;
 
 /// A type of Linux namespace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -77,6 +81,16 @@ impl Namespace {
     }
 }
 
+/// Makes the calling process's cgroups the roots of the hierarchies that it sees.
+///
+/// # Errors
+///
+/// Fails if the caller is not root.
+pub fn create_cgroup_namespace() -> Result<(), KernelError> {
+    let path = Path::new("/proc/thread-self/ns/cgroup");
+    unshare(CloneFlags::CLONE_NEWCGROUP).map_err(KernelError::at("unshare the namespace", path))
+}
+
 /// The pid namespace of the processes that a thread starts.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Children {
@@ -90,23 +104,47 @@ pub enum Children {
     In(PathBuf),
 }
 
-/// Calls `start`, which spawns a process, so that the process runs in the pid namespace selected by
-/// `children`.
+/// Forks a process into the pid namespace selected by `children`. The caller must be a child subreaper.
 ///
 /// # Errors
 ///
-/// Fails if the caller is not root or `start` fails.
-pub fn start_in<T>(children: &Children, start: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
+/// Fails if the caller is not root or has more than one thread.
+pub fn fork_in(children: &Children) -> io::Result<Forked> {
+    if *children == Children::Here {
+        return fork();
+    }
+    if Ids::current() == Ids::Host {
+        select(children)?;
+        let forked = fork();
+        if !matches!(forked, Ok(Forked::Child)) {
+            // Restore the pid namespace, or this process could no longer spawn threads.
+            Namespace::Pid.enter(Path::new("/proc/thread-self/ns/pid")).map_err(io::Error::other)?;
+        }
+        return forked;
+    }
+    // The root of a user namespace cannot return to the host's pid namespace, so an intermediate process forks.
+    let (mut reader, mut writer) = io::pipe()?;
+    let Forked::Parent(intermediate) = fork()? else {
+        let _ = match select(children).and_then(|()| fork()) {
+            Ok(Forked::Child) => return Ok(Forked::Child),
+            Ok(Forked::Parent(child)) => write!(writer, "{child}"),
+            Err(error) => write!(writer, "{error}"),
+        };
+        exit(0)
+    };
+    drop(writer);
+    waitpid(intermediate, None)?;
+    let report = io::read_to_string(&mut reader)?;
+    report.parse().map(|child| Forked::Parent(Pid::from_raw(child))).map_err(|_| io::Error::other(report))
+}
+
+fn select(children: &Children) -> io::Result<()> {
     match children {
-        Children::Here => return start(),
+        Children::Here => Ok(()),
         Children::New => Namespace::Pid.create(),
         Children::In(path) => Namespace::Pid.enter(path),
     }
-    .map_err(io::Error::other)?;
-    let started = start();
-    // Restore the pid namespace, or this process could no longer spawn threads.
-    Namespace::Pid.enter(Path::new("/proc/thread-self/ns/pid")).map_err(io::Error::other)?;
-    started
+    .map_err(io::Error::other)
 }
 
 /// Creates a network namespace with its loopback device up and mounts it at `path`. It persists until `path`

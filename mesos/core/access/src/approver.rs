@@ -92,7 +92,7 @@ impl Policy {
 
 impl List {
     fn approves(&self, object: &Object) -> bool {
-        let allows = |name| self.allows(name);
+        let allows = |name: Option<&str>| self.allows(name);
         match self.rule.objects {
             "roles" => match &object.framework {
                 // Every role of the framework must be allowed.
@@ -107,7 +107,11 @@ impl List {
                 // Attaching to an existing container runs no command, so there is no user to check.
                 object.command.as_ref().is_none_or(|command| allows(command.user.as_deref()))
             }
-            "users" if self.rule.field == "run_tasks" => users::of_launch(object).all(allows),
+            "users" if self.rule.field == "run_tasks" => {
+                let of_images: Vec<_> =
+                    object.task_info.iter().flat_map(|task| users::of_images(task)).collect();
+                users::of_launch(object).chain(of_images.iter().map(|user| Some(user.as_str()))).all(allows)
+            }
             "users" => allows(users::of_object(object)),
             "framework_principals" | "reserver_principals" | "creator_principals" | "paths" => {
                 allows(object.value.as_deref())

@@ -1,5 +1,6 @@
 //! The Unix users that processes run as. Authorization and the agent both resolve them here.
 
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::{CommandInfo, ExecutorInfo, FrameworkInfo, TaskInfo};
 
 use crate::Object;
@@ -38,6 +39,15 @@ pub(crate) fn of_launch(object: &Object) -> impl Iterator<Item = Option<&str>> {
     let health_check = task.and_then(|task| task.health_check.as_ref()?.command.as_ref()?.user.as_deref());
     let checks = check.into_iter().chain(health_check).map(Some);
     std::iter::once(of_object(object)).chain(executor).chain(checks)
+}
+
+/// Returns the users that a task and its executor need in order to run as a user of their image.
+pub fn of_images(task: &TaskInfo) -> impl Iterator<Item = String> {
+    let of_executor = task.executor.as_ref().and_then(|executor| executor.command.as_ref());
+    task.command
+        .iter()
+        .chain(of_executor)
+        .filter_map(|command| ProcessOptions::of(command)?.user.to_authorize())
 }
 
 /// A task's executor takes precedence over the object's.

@@ -13,6 +13,8 @@ pub enum Feature {
     TaskOptions2,
     /// It runs Docker and OCI images with the Mesos containerizer.
     Images,
+    /// It acts on [`ProcessOptions`](mesos_api::oci::ProcessOptions). Other agents ignore them without an error.
+    OciProcess,
     /// It mounts host paths and read-only volumes.
     Mounts,
     /// It gives a container a private network.
@@ -21,8 +23,14 @@ pub enum Feature {
 
 impl Feature {
     /// All features, which an agent of this release has if its flags enable them.
-    pub const ALL: [Self; 5] =
-        [Self::TaskOptions, Self::TaskOptions2, Self::Images, Self::Mounts, Self::BridgeNetwork];
+    pub const ALL: [Self; 6] = [
+        Self::TaskOptions,
+        Self::TaskOptions2,
+        Self::Images,
+        Self::OciProcess,
+        Self::Mounts,
+        Self::BridgeNetwork,
+    ];
 
     /// Returns the name in announcements.
     pub fn name(self) -> &'static str {
@@ -30,6 +38,7 @@ impl Feature {
             Self::TaskOptions => "task_options",
             Self::TaskOptions2 => "task_options_2",
             Self::Images => "images",
+            Self::OciProcess => "oci_process",
             Self::Mounts => "mounts",
             Self::BridgeNetwork => "bridge_network",
         }
@@ -50,6 +59,7 @@ impl Feature {
                 "support for the newer keys of files and sidecars, and for newer templates (release 0.1.3)"
             }
             Self::Images => "image support (--image_providers=docker)",
+            Self::OciProcess => "support for images under edition 2 (release 0.1.3)",
             Self::Mounts => "support for mounts (--isolation=filesystem/linux)",
             Self::BridgeNetwork => "support for private networks (--bridge_network)",
         }
@@ -93,6 +103,7 @@ impl<'a> Settings<'a> {
             Feature::TaskOptions => self.has_task_options,
             Feature::TaskOptions2 => self.has_task_options_2,
             Feature::Images => lists(self.image_providers, "docker"),
+            Feature::OciProcess => self.has_task_options_2 && lists(self.image_providers, "docker"),
             Feature::Mounts => {
                 let file_systems = ["filesystem/linux", "filesystem/shared"];
                 self.has_bridge || file_systems.iter().any(|name| lists(self.isolation, name))

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use mesos_access::users;
 use mesos_api::internal::ResourceVersionUuid;
 use mesos_api::v1::{
-    ContainerId, ExecutorId, ExecutorInfo, FrameworkId, FrameworkInfo, Labels, Resource, ResourceProviderId,
-    TaskInfo, TaskState, task_status::Reason,
+    ContainerId, ExecutorId, ExecutorInfo, FrameworkId, FrameworkInfo, Label, Labels, Resource,
+    ResourceProviderId, TaskInfo, TaskState, task_status::Reason,
 };
 use mesos_resources::Resources;
 use stout::Time;
@@ -22,6 +22,9 @@ use crate::resources::{collect, normalize};
 use crate::updates::StatusDetails;
 use crate::workload::key_of;
 use crate::{File, Phase, Workload, records};
+
+/// The labels that a hook can neither add nor remove.
+const RESERVED_LABEL_PREFIXES: [&str; 2] = ["mesos.ext.", "mesos.jobs."];
 
 /// A launch request from the master.
 struct Request {
@@ -188,8 +191,9 @@ impl Workload {
         if let Some(pending) = found.launches.iter_mut().find(|pending| pending.id == launch) {
             pending.outcome = Some(outcome.map(|mut changed| {
                 for task in &mut pending.tasks {
-                    let labels = changed.remove(&task.task_id.value);
-                    task.labels = labels.or_else(|| task.labels.take());
+                    if let Some(labels) = changed.remove(&task.task_id.value) {
+                        replace_labels(task, labels);
+                    }
                 }
             }));
             self.resume_framework(framework, now, out);
@@ -538,6 +542,15 @@ pub(crate) fn run_id<'a>(agent: &'a str, key: &'a RunKey) -> RunId<'a> {
         executor: &key.executor.value,
         container: &key.container.value,
     }
+}
+
+/// Applies the labels of a hook, except for those that control how the task runs or is recovered.
+fn replace_labels(task: &mut TaskInfo, mut labels: Labels) {
+    let is_reserved =
+        |label: &Label| RESERVED_LABEL_PREFIXES.iter().any(|prefix| label.key.starts_with(prefix));
+    labels.labels.retain(|label| !is_reserved(label));
+    labels.labels.extend(task.labels.take().into_iter().flat_map(|own| own.labels).filter(is_reserved));
+    task.labels = Some(labels);
 }
 
 fn names(tasks: &[TaskInfo]) -> String {

@@ -64,7 +64,14 @@ pub(crate) fn remove_file(path: &Path) -> io::Result<()> {
 
 /// Sets the user and group of a file or link. Only root can, so for other users it does nothing.
 pub(crate) fn set_owner(path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
-    if geteuid().is_root() { std::os::unix::fs::lchown(path, Some(user), Some(group)) } else { Ok(()) }
+    if !geteuid().is_root() {
+        return Ok(());
+    }
+    match std::os::unix::fs::lchown(path, Some(user), Some(group)) {
+        // The user namespace lacks these IDs.
+        Err(error) if error.kind() == io::ErrorKind::InvalidInput => Ok(()),
+        changed => changed,
+    }
 }
 
 pub(crate) fn create_fifo(path: &Path) -> io::Result<()> {

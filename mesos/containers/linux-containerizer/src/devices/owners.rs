@@ -11,7 +11,6 @@ use std::sync::{Mutex, PoisonError};
 
 use mesos_containerizer_api::Id;
 use mesos_linux::mounts::{PathHandle, Tree};
-use nix::unistd::geteuid;
 use rustix::fs::{XattrFlags, getxattr, removexattr, setxattr};
 use rustix::io::Errno;
 use serde::{Deserialize, Serialize};
@@ -97,7 +96,7 @@ impl DeviceOwners {
 
     /// Adds and ends leases. A lease is checkpointed before it takes effect and until it has been undone.
     fn change(&self, wanted: &[Lease], ends: impl Fn(&Lease) -> bool) -> io::Result<()> {
-        if !geteuid().is_root() {
+        if !crate::rootless::is_privileged() {
             return Ok(());
         }
         let _lock = self.lock.lock().unwrap_or_else(PoisonError::into_inner);

@@ -6,7 +6,7 @@ use std::os::unix::fs::{OpenOptionsExt, PermissionsExt, chown, fchown, symlink};
 use std::path::Path;
 
 use mesos_linux::mounts::{self, Missing, PathHandle, Tree};
-use mesos_linux::namespaces::{Namespace, with_mounts_of};
+use mesos_linux::namespaces::{Namespace, create_cgroup_namespace, with_mounts_of};
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
 use nix::fcntl::{OFlag, open};
@@ -14,9 +14,11 @@ use nix::sys::stat::{Mode, SFlag, makedev, mknod};
 
 use super::HelperError;
 use super::hooks::PendingHooks;
+use crate::cgroup_view::CgroupView;
 use crate::launch_info::{DeviceMount, LaunchInfo, Mount, RootedPath};
 use crate::sandbox;
 
+const CGROUPS: &str = "sys/fs/cgroup";
 const SHARED_MEMORY: &str = "/dev/shm";
 
 /// Symbolic links that programs expect in `/dev`.
@@ -46,6 +48,9 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
         let path = Path::new("/proc/sys/kernel/hostname");
         nix::unistd::sethostname(name).map_err(|error| KernelError::new("write", path, error.into()))?;
     }
+    if info.cgroup_view == Some(CgroupView::Unified) {
+        create_cgroup_namespace()?;
+    }
     if !info.has_mounts() {
         return Ok(());
     }
@@ -53,6 +58,9 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
     let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
     mounts::isolate_mount_propagation()?;
     info.mounts.iter().try_for_each(|it| mount(it, info))?;
+    if let Some((view, rootfs)) = info.cgroup_view.as_ref().zip(info.rootfs.as_ref()) {
+        mount_cgroups(view, rootfs, info)?;
+    }
     if let Some(tree) = shared_memory {
         let target = find(&RootedPath::new(info.root(), SHARED_MEMORY), Missing::MakeDirectory)?;
         tree.attach(&target, false)
@@ -79,6 +87,20 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
         }
     }
     Ok(())
+}
+
+fn mount_cgroups(view: &CgroupView, rootfs: &Path, info: &LaunchInfo) -> Result<(), KernelError> {
+    let place = RootedPath::new(rootfs, CGROUPS);
+    let target = || find(&place, Missing::Fail);
+    let CgroupView::Separate(controllers) = view else {
+        return mounts::virtual_file_system("cgroup2", &target()?.path(), "ro");
+    };
+    mounts::virtual_file_system("tmpfs", &target()?.path(), "mode=755")?;
+    for (name, directory) in controllers {
+        let to = RootedPath::new(rootfs, place.path.join(name));
+        mount(&Mount::Bind { from: RootedPath::at(directory), to, read_only: true, make: true }, info)?;
+    }
+    mounts::restrict(&target()?.path(), &["ro", "nosuid", "nodev", "noexec"].map(str::to_owned))
 }
 
 fn copy_shared_memory(namespace: &Path) -> Result<Option<Tree>, KernelError> {

@@ -8,11 +8,11 @@ use std::process::{ExitCode, Stdio};
 
 use mesos_api::v1::CommandInfo;
 use mesos_fetcher::{CacheLink, FetchPlan, fetch};
-use mesos_linux::process::Identity;
 use nix::sys::signal::SigSet;
 use nix::unistd::fchdir;
 
-use super::init::{become_user, exit_with_parent};
+use super::init::exit_with_parent;
+use super::user::User;
 use super::{FETCH, HelperError, PROGRAM, Spec, stage};
 use crate::runtime::ContainerDir;
 use crate::sandbox::open_directory;
@@ -67,17 +67,9 @@ fn run(directory: &ContainerDir) -> Result<(), HelperError> {
     // The owner of the parent sandbox can replace this directory at any time.
     let entered = open_directory(&spec.sandbox).and_then(|sandbox| Ok(fchdir(sandbox)?));
     entered.map_err(|source| HelperError::EnterSandbox { path: spec.sandbox.clone(), source })?;
-    if let Some(name) = &spec.user {
-        become_user(name, &identity(name)?, None)?;
-    }
+    User::of_fetcher(spec.user.as_deref(), spec.workload_isolation())?.assume(None)?;
     exit_with_parent()?;
     fetch_uris(&spec, &command)
-}
-
-/// Looks up a user by name.
-pub(super) fn identity(name: &str) -> Result<Identity, HelperError> {
-    let failed = |source| HelperError::SwitchUser { name: name.to_owned(), source };
-    Identity::of(name).map_err(|error| failed(error.into()))?.ok_or_else(|| failed("no such user".into()))
 }
 
 fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), HelperError> {

@@ -10,17 +10,17 @@ use std::path::Path;
 use std::process::Command;
 
 use mesos_api::v1::CommandInfo;
-use mesos_linux::capabilities::Capabilities;
 use mesos_linux::mounts::Missing;
 use mesos_linux::namespaces::Children;
-use mesos_linux::process::{Identity, exit};
+use mesos_linux::process::exit;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
-use nix::unistd::{dup2_stderr, dup2_stdin, dup2_stdout, geteuid, setsid};
+use nix::unistd::{dup2_stderr, dup2_stdin, dup2_stdout, setsid};
 
-use super::fetch::{fetch_in_child, identity};
+use super::fetch::fetch_in_child;
 use super::stdin::Stdin;
+use super::user::User;
 use super::{FETCHED, HelperError, Spec, confine, reaper};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
@@ -72,21 +72,19 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallibl
     }
     // An image has its own user database.
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
-    let user = user.map(|name| identity(name).map(|identity| (name, identity))).transpose()?;
+    let user = User::of_command(user, isolation)?;
+    let console = stdin.console(isolation);
     confine::enter(isolation)?;
-    let stdin = if isolation.children == Children::New {
-        reaper::split(report, stdin, spec.waits_for_orphans)?
-    } else {
-        stdin
-    };
-    become_command(spec, &command, user, stdin, report)
+    let stdin = stdin.through_console(console);
+    let stdin = if isolation.children == Children::New { reaper::split(report, stdin, spec)? } else { stdin };
+    become_command(spec, &command, &user, stdin, report)
 }
 
 /// Performs the remaining setup inside the container and executes the command.
 fn become_command(
     spec: &Spec,
     command: &CommandInfo,
-    user: Option<(&str, Identity)>,
+    user: &User,
     stdin: Stdin,
     mut report: &File,
 ) -> Result<Infallible, HelperError> {
@@ -95,10 +93,7 @@ fn become_command(
     SigSet::all().thread_unblock().map_err(HelperError::system_call("unblock signals"))?;
     setsid().map_err(HelperError::system_call("create a session"))?;
     stdin.take_control()?;
-    confine::limit(isolation)?;
-    if let Some((name, identity)) = user {
-        become_user(name, &isolation.identity(identity), isolation.effective_capabilities)?;
-    }
+    user.assume_within(isolation)?;
     // Switching users resets the parent death signal. A container cannot be identified without its
     // supervisor.
     exit_with_parent()?;
@@ -140,25 +135,6 @@ fn is_supervisor_alive(report: &File) -> bool {
         Ok(_) => !polled[0].revents().is_some_and(|events| events.contains(PollFlags::POLLERR)),
         Err(_) => true,
     }
-}
-
-/// Switches to a user. If `capabilities` are to be set afterward, keeps the permitted set.
-pub(super) fn become_user(
-    name: &str,
-    identity: &Identity,
-    capabilities: Option<Capabilities>,
-) -> Result<(), HelperError> {
-    let failed = |source| HelperError::SwitchUser { name: name.to_owned(), source };
-    if !geteuid().is_root() {
-        return match identity.user == geteuid() {
-            true => Ok(()),
-            false => Err(failed("the agent is not running as root".into())),
-        };
-    }
-    if capabilities.is_some() {
-        prctl::set_keepcaps(true).map_err(|error| failed(error.desc().into()))?;
-    }
-    identity.assume().map_err(|error| failed(error.into()))
 }
 
 /// Executes the command. Returns only on failure, with the reason.

@@ -12,18 +12,19 @@ use nix::unistd::Pid;
 
 use super::stdin::Stdin;
 use super::supervisor::block_signals;
-use super::{EXITED, HelperError};
+use super::{EXITED, HelperError, Spec};
 
 /// Forks, and returns only in the child. The parent closes `stdin`, so that its writer notices when the command stops
 /// reading, and stays behind as process 1.
-pub(super) fn split(report: &File, stdin: Stdin, waits_for_orphans: bool) -> Result<Stdin, HelperError> {
+pub(super) fn split(report: &File, stdin: Stdin, spec: &Spec) -> Result<Stdin, HelperError> {
     let signals = block_signals().map_err(HelperError::system_call("block signals"))?;
     match fork().map_err(HelperError::setup("fork the command from process 1"))? {
         Forked::Child => Ok(stdin),
         Forked::Parent(command) => {
             drop(stdin);
             let signal_all: fn(Signal) = |signal| _ = kill(Pid::from_raw(-1), signal);
-            wait_for(Reaper::new(command, waits_for_orphans.then_some(signal_all)), &signals, report)
+            let reaper = Reaper::new(command, spec.waits_for_orphans.then_some(signal_all));
+            wait_for(reaper.with_stop_signal(spec.isolation.stop_signal()), &signals, report)
         }
     }
 }

@@ -20,6 +20,9 @@ pub(crate) struct Spec {
     pub(crate) command: String,
     /// The complete environment.
     pub(crate) environment: BTreeMap<String, String>,
+    /// The part of it that is from hooks, for nested containers.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) hook_variables: BTreeMap<String, String>,
     /// The destination of fetched URIs and the command's working directory.
     pub(crate) sandbox: PathBuf,
     /// The directory of `stdout` and `stderr`.
@@ -66,6 +69,10 @@ impl Spec {
     /// of the command.
     pub(crate) fn into_workload_isolation(self) -> LaunchInfo {
         self.task.unwrap_or(self.isolation)
+    }
+
+    pub(super) fn workload_isolation(&self) -> &LaunchInfo {
+        self.task.as_ref().unwrap_or(&self.isolation)
     }
 
     pub(super) fn read(directory: &ContainerDir) -> Result<Self, HelperError> {

@@ -5,8 +5,8 @@ use std::os::fd::AsFd;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use mesos_linux::namespaces::start_in;
-use mesos_linux::process::{Forked, exit, fork, reset_signal_actions};
+use mesos_linux::namespaces::fork_in;
+use mesos_linux::process::{Forked, exit, reset_signal_actions};
 use mesos_linux::program::Sealed;
 use mesos_linux::reaper::{Reaper, reap};
 use mesos_os::ProcessList;
@@ -90,7 +90,8 @@ fn run(directory: &ContainerDir) -> Result<(), HelperError> {
         let mut processes = ProcessList::parse(&spec.process_list);
         let _ = proc::signal_tree_among(&mut || processes.read(), std::process::id(), &[], signal);
     };
-    let reaper = Reaper::new(started.pid, spec.waits_for_orphans.then_some(signal_orphans));
+    let reaper = Reaper::new(started.pid, spec.waits_for_orphans.then_some(signal_orphans))
+        .with_stop_signal(spec.isolation.first_process_stop_signal());
     let status = event_loop(reaper, &signals, &mut report, &mut output);
     let outcome = report.outcome();
     if let Some(problem) = outcome.problem {
@@ -138,12 +139,12 @@ pub(super) fn block_signals() -> nix::Result<SigSet> {
 
 /// Returns the owner for the sandbox files.
 fn owner(spec: &Spec) -> Result<Owner, HelperError> {
+    if let Some((user, group)) = spec.workload_isolation().image_user {
+        return Ok(Some((user.into(), group.into())));
+    }
     let Some(name) = spec.user.as_deref().filter(|_| nix::unistd::geteuid().is_root()) else {
         return Ok(None);
     };
-    if let Some((user, group)) = spec.task.as_ref().unwrap_or(&spec.isolation).image_user {
-        return Ok(Some((user.into(), group.into())));
-    }
     let user = User::from_name(name).map_err(HelperError::setup(format!("look up user '{name}'")))?;
     let user = user.ok_or_else(|| HelperError::Precondition(format!("user '{name}' does not exist")))?;
     Ok(Some((user.uid, user.gid)))
@@ -173,13 +174,13 @@ fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Star
     }
     let child_pipes =
         Pipes { go: go_reader, report: report_writer, stdout: stdout_writer, stderr: stderr_writer };
-    start_in(&spec.isolation.children, move || match fork()? {
+    match fork_in(&spec.isolation.children)? {
         Forked::Parent(pid) => Ok(Started { pid, go, stdout, stderr, report }),
         Forked::Child => {
             drop((go, stdout, stderr, report));
             init(directory, spec, child_pipes)
         }
-    })
+    }
 }
 
 /// Runs the supervisor's event loop while the command runs, and returns the init stage's wait status.

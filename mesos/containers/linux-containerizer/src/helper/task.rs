@@ -9,13 +9,15 @@ use std::convert::Infallible;
 use std::os::unix::process::CommandExt;
 use std::process::ExitCode;
 
+use mesos_api::oci;
 use mesos_api::v1::CommandInfo;
 use mesos_linux::program::Sealed;
 
-use super::fetch::identity;
-use super::init::{become_user, change_directory, exec};
+use super::init::{change_directory, exec};
+use super::user::User;
 use super::{HelperError, PROGRAM, Spec, TASK_SEALED, confine, stage};
 use crate::launch_info::LaunchInfo;
+use crate::launcher::plain_variables;
 use crate::runtime::ContainerDir;
 
 /// The environment variable that gives the executor the command line for starting its task, one argument per
@@ -50,25 +52,31 @@ fn run(directory: &ContainerDir) -> Result<Infallible, HelperError> {
         .map_err(|_| HelperError::Precondition(format!("{COMMAND} is not set or is not valid UTF-8")))?;
     let command: CommandInfo =
         mesos_api::json::from_str(&command).map_err(HelperError::setup("parse the command"))?;
-    let command = match &info.image {
-        Some(image) => image.command(&command).map_err(|error| HelperError::ImageCommand(error.into()))?,
-        None => command,
-    };
-    // An image has its own user database.
-    let user =
-        spec.user.as_deref().map(|name| identity(name).map(|identity| (name, identity))).transpose()?;
+    let command = info.complete(&command).map_err(|error| HelperError::ImageCommand(error.into()))?;
+    let user = User::of_command(spec.user.as_deref(), info)?;
     confine::enter(info)?;
-    confine::limit(info)?;
-    if let Some((name, identity)) = user {
-        become_user(name, &info.identity(identity), info.effective_capabilities)?;
-    }
+    user.assume_within(info)?;
     change_directory(info, &spec.sandbox)?;
     confine::drop_privileges(info)?;
     Err(exec(&environment(info, &spec, &command), &command))
 }
 
-/// Merges the environments of the executor, the image and the task. Later ones take precedence.
+/// Returns the variables of the task or of one of its checks.
 fn environment(info: &LaunchInfo, spec: &Spec, command: &CommandInfo) -> BTreeMap<String, String> {
+    let mut own = plain_variables(command);
+    let mut all = match &info.process {
+        Some(process) => {
+            own.retain(|name, _| !name.starts_with(oci::VARIABLE_PREFIX));
+            process.environment.clone()
+        }
+        None => inherited_environment(info, spec),
+    };
+    all.extend(own);
+    all
+}
+
+/// Merges the environments of the executor and the image. The latter takes precedence.
+fn inherited_environment(info: &LaunchInfo, spec: &Spec) -> BTreeMap<String, String> {
     let text = |text: std::ffi::OsString| text.to_string_lossy().into_owned();
     let mut all: BTreeMap<_, _> =
         std::env::vars_os().map(|(name, value)| (text(name), text(value))).collect();
@@ -76,7 +84,5 @@ fn environment(info: &LaunchInfo, spec: &Spec, command: &CommandInfo) -> BTreeMa
     let sandbox = info.sandbox.as_ref().unwrap_or(&spec.sandbox);
     all.insert("MESOS_SANDBOX".into(), sandbox.display().to_string());
     all.extend(info.environment.clone());
-    let own = command.environment.iter().flat_map(|environment| &environment.variables);
-    all.extend(own.map(|variable| (variable.name.clone(), variable.value.clone().unwrap_or_default())));
     all
 }

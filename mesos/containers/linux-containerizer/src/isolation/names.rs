@@ -25,10 +25,34 @@ const VOLUMES: [(&str, &str); 6] = [
     ("filesystem/shared", "volume/sandbox_path"),
 ];
 
-/// Returns the isolators that the flag selects, in the order in which they prepare a container.
+/// The name in `--isolation` that adds the isolators for images, only to the containers that have one.
+pub const IMAGES_AUTO: &str = "images/auto";
+
+const FOR_IMAGES: [&str; 9] = [
+    "filesystem/linux",
+    "docker/runtime",
+    "volume/host_path",
+    "volume/image",
+    "volume/sandbox_path",
+    "namespaces/pid",
+    "namespaces/ipc",
+    "cgroups/cpu",
+    "cgroups/mem",
+];
+
+/// Returns the isolators that [`IMAGES_AUTO`] adds to `listed`, if the flag has it.
+pub(super) fn for_images(options: &IsolationOptions, listed: &[&str]) -> Vec<&'static str> {
+    let is_wanted = options.isolation.split(',').any(|name| name.trim() == IMAGES_AUTO);
+    FOR_IMAGES.into_iter().filter(|name| is_wanted && !listed.contains(name)).collect()
+}
+
+/// Returns the isolators that the flag selects for all containers, in the order in which they prepare a container.
 pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, String> {
     let mut chosen = BTreeSet::new();
     for name in options.isolation.split(',').flat_map(|name| expand_alias(name.trim()).split(',')) {
+        if name == IMAGES_AUTO {
+            continue;
+        }
         if name == "cgroups/all" {
             chosen.extend(all_cgroups(options));
             continue;

@@ -58,7 +58,7 @@ impl Controller {
         name: &str,
         name_v2: Option<&str>,
     ) -> Result<Self, BoxError> {
-        if !nix::unistd::geteuid().is_root() {
+        if !crate::rootless::is_privileged() {
             return Err("cgroups require root privileges: start the agent as root".into());
         }
         let mut hierarchies = Hierarchies::mounted()?;

@@ -56,7 +56,7 @@ pub(super) fn bind(
 }
 
 /// If a sandbox path is inside a persistent volume, returns its location and whether the volume is read-only.
-pub(super) fn persistent(owner: &Record, path: &Path) -> Option<(RootedPath, bool)> {
+pub(crate) fn persistent(owner: &Record, path: &Path) -> Option<(RootedPath, bool)> {
     let path = owner.directory.join(path);
     // Search in reverse, because volumes can be nested.
     owner.volumes.iter().rev().find_map(|volume| {

@@ -33,7 +33,7 @@ pub(crate) struct LinuxLauncher {
 
 impl LinuxLauncher {
     pub(crate) fn new(options: &IsolationOptions) -> Result<Self, BoxError> {
-        if !nix::unistd::geteuid().is_root() {
+        if !crate::rootless::is_privileged() {
             return Err("the linux launcher requires root privileges: start the agent as root, or use \
                  --launcher=posix"
                 .into());

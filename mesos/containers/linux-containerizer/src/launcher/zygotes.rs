@@ -58,17 +58,8 @@ impl Zygotes {
                 Some(zygote) => Arc::clone(zygote),
                 none => Arc::clone(none.insert(Arc::new(Zygote::start(helper, sealed)?))),
             };
-            // Running out of file descriptors is no reason to replace the zygote.
-            let ((go_reader, go), (mut response, response_writer)) = (io::pipe()?, io::pipe()?);
-            let request =
-                ForkRequest { directory: directory.clone(), go: go_reader, response: response_writer };
-            let error = match request.send(zygote.socket.as_fd()).and_then(|()| read_pid(&mut response)) {
-                Ok(NO_PID) => return Err(read_error(response)),
-                Ok(pid) => {
-                    // A supervisor that has already exited reports its failure in the usual way.
-                    let start_ticks = proc::stat(pid)?.map_or(0, |stat| stat.start_ticks);
-                    return Ok(Supervisor { process: Identity { pid, start_ticks }, go, response });
-                }
+            let error = match zygote.fork(directory)? {
+                Ok(supervisor) => return Ok(supervisor),
                 Err(error) => error,
             };
             // Kill it now, because other launches may be waiting for it too.
@@ -109,13 +100,13 @@ fn read_error(response: PipeReader) -> io::Error {
     io::read_to_string(response.take(RESPONSE_SIZE_MAX)).map_or_else(|error| error, io::Error::other)
 }
 
-struct Zygote {
+pub(crate) struct Zygote {
     socket: OwnedFd,
     process: Child,
 }
 
 impl Zygote {
-    fn start(helper: &Helper, sealed: bool) -> io::Result<Self> {
+    pub(crate) fn start(helper: &Helper, sealed: bool) -> io::Result<Self> {
         let (socket, child_socket) =
             socketpair(AddressFamily::UNIX, SocketType::SEQPACKET, SocketFlags::CLOEXEC, None)?;
         let sealed = sealed.then(|| Sealed::of(&helper.program)).transpose()?;
@@ -126,6 +117,22 @@ impl Zygote {
         command.args(&helper.arguments).args(zygote::arguments());
         let process = command.stdin(child_socket).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
         Ok(Self { socket, process })
+    }
+
+    /// Starts a container's supervisor. The inner error is a failure of the zygote itself, and the outer one any
+    /// other, such as a lack of file descriptors.
+    pub(super) fn fork(&self, directory: &ContainerDir) -> io::Result<io::Result<Supervisor>> {
+        let ((go_reader, go), (mut response, response_writer)) = (io::pipe()?, io::pipe()?);
+        let request = ForkRequest { directory: directory.clone(), go: go_reader, response: response_writer };
+        match request.send(self.socket.as_fd()).and_then(|()| read_pid(&mut response)) {
+            Ok(NO_PID) => Err(read_error(response)),
+            Ok(pid) => {
+                // A supervisor that has already exited reports its failure in the usual way.
+                let start_ticks = proc::stat(pid)?.map_or(0, |stat| stat.start_ticks);
+                Ok(Ok(Supervisor { process: Identity { pid, start_ticks }, go, response }))
+            }
+            Err(error) => Ok(Err(error)),
+        }
     }
 
     fn kill(&self) {

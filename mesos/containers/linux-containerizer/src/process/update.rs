@@ -65,7 +65,8 @@ impl ContainerizerProcess {
 
     /// Applies the latest requested state on behalf of all waiting callers, unless an update is in progress.
     pub(super) fn advance_update(&mut self, cx: &mut Context<Self>, id: &Id) {
-        let used = self.volumes_used_by_others(id);
+        let Some(container) = self.containers.get(id) else { return };
+        let used = self.volumes_with_fixed_owners(id, &container.record);
         let Some(container) = self.containers.get_mut(id) else { return };
         let Container { record, update, helper, state, .. } = container;
         // The sandbox is not ready until the helper has started, nor are the mounts until the command runs.
@@ -126,10 +127,12 @@ impl ContainerizerProcess {
         });
     }
 
-    /// Returns the volume directories used by all other containers.
-    pub(super) fn volumes_used_by_others(&self, id: &Id) -> BTreeSet<PathBuf> {
-        let others = self.containers.iter().filter(|(other, _)| *other != id);
-        let volumes = others.flat_map(|(_, container)| &container.record.volumes);
-        volumes.map(|volume| volume.directory.clone()).collect()
+    /// Returns the volume directories that must not be given to a container's user: those of all other containers,
+    /// and its own if it keeps their owners.
+    pub(super) fn volumes_with_fixed_owners(&self, id: &Id, record: &Record) -> BTreeSet<PathBuf> {
+        let others =
+            self.containers.iter().filter(|(other, _)| *other != id).map(|(_, container)| &container.record);
+        let records = others.chain(record.keeps_volume_owners.then_some(record));
+        records.flat_map(|record| &record.volumes).map(|volume| volume.directory.clone()).collect()
     }
 }

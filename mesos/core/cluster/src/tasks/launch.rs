@@ -49,6 +49,14 @@ fn user_of<'a>(task: &'a TaskInfo, default: &'a str) -> &'a str {
     own.or_else(|| executor.and_then(|command| command.user.as_deref())).unwrap_or(default)
 }
 
+fn image_user_hint(task: &TaskInfo) -> String {
+    match mesos_access::users::of_images(task).next().as_deref() {
+        None => String::new(),
+        Some("root") => ", or as the user that its image selects, which needs run_tasks for 'root'; name a user to override it".to_owned(),
+        Some(user) => format!(", or as '{user}' in its image"),
+    }
+}
+
 /// Returns the agent's resource versions as known to the master.
 fn resource_versions(agent: &Agent) -> Vec<ResourceVersionUuid> {
     let of = |resource_provider_id, uuid: &Vec<u8>| ResourceVersionUuid {
@@ -77,8 +85,8 @@ impl Cluster {
         }
         let Some(framework) = self.framework(&id) else { return };
         if !allowed {
-            let error =
-                format!("Not authorized to launch as user '{}'", user_of(&task, &framework.info.user));
+            let user = user_of(&task, &framework.info.user);
+            let error = format!("Not authorized to launch as user '{user}'{}", image_user_hint(&task));
             self.fail_task(&id, &task, Reason::TaskUnauthorized, &error, cx);
             return;
         }
@@ -202,9 +210,10 @@ impl Cluster {
             return Err((
                 Reason::TaskGroupUnauthorized,
                 format!(
-                    "Task '{}' is not authorized to launch as user '{}'",
+                    "Task '{}' is not authorized to launch as user '{}'{}",
                     task.info.task_id,
-                    own.unwrap_or(&framework.info.user)
+                    own.unwrap_or(&framework.info.user),
+                    image_user_hint(&task.info)
                 ),
             ));
         }

@@ -3,6 +3,7 @@
 use std::io;
 use std::path::Path;
 
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::volume::{Source, source};
@@ -18,6 +19,10 @@ use crate::tasks;
 /// Returns the task's command, with `MESOS_CONTAINER_IP` set to the address of the shared container.
 pub(super) fn command(task: &TaskInfo, ip: &str) -> Option<CommandInfo> {
     let mut command = task.command.clone().unwrap_or_default();
+    // Such a process has the same variables under both executors.
+    if ProcessOptions::of(&command).is_some() {
+        return Some(command);
+    }
     let variable = Variable {
         name: "MESOS_CONTAINER_IP".to_owned(),
         r#type: Some(variable::Type::Value as i32),

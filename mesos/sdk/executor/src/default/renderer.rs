@@ -193,11 +193,16 @@ fn create_directories(sandbox: &Path, count: usize) -> io::Result<()> {
 
 /// Writes in place, because a mount of the file would not follow a rename.
 fn overwrite(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
-    if path.exists() {
+    // The agent may have opened the file to the group of an image's user.
+    let current = fs::metadata(path).ok().map(|file| file.permissions());
+    if current.is_some() && mode & 0o200 == 0 {
         mesos_os::set_mode(path, mode | 0o200)?;
     }
     let mut file = OpenOptions::new().write(true).create(true).truncate(false).open(path)?;
-    mesos_os::set_mode(path, mode)?;
+    match current {
+        Some(permissions) => fs::set_permissions(path, permissions)?,
+        None => mesos_os::set_mode(path, mode)?,
+    }
     // The file grows first, so that a full disk leaves the old content.
     let old_length = file.seek(io::SeekFrom::End(0))?;
     let (start, growth) =

@@ -11,6 +11,7 @@ use tokio::time::timeout;
 
 use super::Controller;
 use crate::Termination;
+use crate::cgroup_view::leaves_limited_by;
 use crate::isolation::IsolationOptions;
 use crate::isolator::container_map::ContainerMap;
 use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
@@ -117,7 +118,9 @@ fn is_out_of_memory(cgroup: &Cgroup) -> bool {
         }
         // `memory.events.local` excludes events at the limits of descendant cgroups.
         Version::V2 => {
-            counts(cgroup, "memory.events.local", "oom") && counts(cgroup, "memory.events", "oom_kill")
+            let is_full = |cgroup: &Cgroup| counts(cgroup, "memory.events.local", "oom");
+            counts(cgroup, "memory.events", "oom_kill")
+                && (is_full(cgroup) || leaves_limited_by(cgroup).iter().any(is_full))
         }
     }
 }

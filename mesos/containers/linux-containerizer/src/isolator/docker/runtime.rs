@@ -25,7 +25,8 @@ impl Isolator for Runtime {
             info.environment = image.environment();
             info.environment.extend(others);
             info.image = Some(image.clone());
-            if self.uses_image_user && launch.config.command.user.is_none() && !launch.config.privileged {
+            let names_user = launch.config.command.user.is_some() || launch.process.is_some();
+            if self.uses_image_user && !names_user && !launch.config.privileged {
                 info.image_user = user::prepare(launch, image.user.as_deref().unwrap_or_default())?;
             }
         }
@@ -33,7 +34,8 @@ impl Isolator for Runtime {
         if let Some(target) = launch.debug_target()?.map(|spec| spec.into_workload_isolation())
             && let Some(image) = target.image
         {
-            let inherited = target.image_user.filter(|_| launch.config.command.user.is_none());
+            let inherits = launch.config.command.user.is_none() && target.process.is_none();
+            let inherited = target.image_user.filter(|_| inherits);
             info.image_user = inherited.map(|ids| user::allowed(launch, ids)).transpose()?.flatten();
             info.image = Some(RuntimeConfig { working_dir: image.working_dir, ..RuntimeConfig::default() });
         }

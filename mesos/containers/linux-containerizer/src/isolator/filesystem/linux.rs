@@ -4,6 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use mesos_linux::namespaces::Namespace;
+use mesos_linux::user_namespace::Ids;
 
 use crate::ContainerClass;
 use crate::ContainerError;
@@ -37,16 +38,20 @@ impl Linux {
     /// Adds the standard mounts that programs expect, and the sandbox.
     fn add_standard_mounts(&self, launch: &Launch<'_>, info: &mut LaunchInfo, rootfs: &Path) {
         let inside = |path: &str| RootedPath::new(rootfs, path);
+        let bind =
+            |from: RootedPath, to: RootedPath, read_only| Mount::Bind { from, to, read_only, make: true };
+        info.mounts.push(match Ids::current() {
+            Ids::Host => Mount::Virtual { kind: "sysfs".into(), to: inside("sys"), options: "ro".into() },
+            // Only the owner of the network namespace can mount a new one.
+            _ => bind(RootedPath::at("/sys"), inside("sys"), true),
+        });
         let mut add = |kind: &str, path: &str, options: &str| {
             info.mounts.push(Mount::Virtual { kind: kind.into(), to: inside(path), options: options.into() });
         };
         add("proc", "proc", "");
-        add("sysfs", "sys", "ro");
         add("tmpfs", "dev", "mode=755");
         add("devpts", "dev/pts", "dev,newinstance,ptmxmode=0666,mode=0620");
         add("tmpfs", "dev/shm", "mode=1777");
-        let bind =
-            |from: RootedPath, to: RootedPath, read_only| Mount::Bind { from, to, read_only, make: true };
         // Make these read-only, because any root user could change host-wide settings through them.
         for path in ["proc/sys", "proc/sysrq-trigger"] {
             if Path::new("/").join(path).exists() {

@@ -15,6 +15,7 @@ use crate::fixture::{self, Fixture, exited, nested, shell};
 fixture::tests![
     memory_limit_is_enforced_in_v2,
     cpu_quota_is_enforced_in_v2,
+    own_cgroup_shows_the_current_limit_in_v2,
     perf_events_are_counted_in_v2,
     other_v2_controllers_are_enabled_and_block_io_is_measured,
     xfs_limits_sandbox_and_volume_separately,
@@ -38,6 +39,22 @@ fn memory_limit_is_enforced_in_v2() {
         assert_eq!(f.wait_for_file(&other, "stdout").await, "67108864\n");
         usage_when(&f, &other, |usage| usage.mem_total_bytes > Some(0) && usage.mem_rss_bytes > Some(0))
             .await;
+        f
+    });
+}
+
+fn own_cgroup_shows_the_current_limit_in_v2() {
+    isolated("cgroups/mem", |f| async {
+        let id = ContainerId::from("c");
+        let file = format!("{}/memory.max", CGROUP.trim_end_matches("/.."));
+        let script =
+            format!("cat {file}; until grep 134217728 {file} >raised; do sleep 0.1; done; exec sleep 600");
+        launch(&f, &id, ("mem", 64.0), &script).await;
+        assert_eq!(f.wait_for_file(&id, "stdout").await, "67108864\n");
+        let raised =
+            f.containerizer.update(&id, vec![resource("mem", 128.0)], Default::default(), Default::default());
+        raised.await.unwrap();
+        assert_eq!(f.wait_for_file(&id, "raised").await, "134217728\n");
         f
     });
 }

@@ -26,6 +26,9 @@ const LAUNCHER: &str = "MESOS_TASK_LAUNCHER";
 /// Passes the command to the launcher, as a JSON `CommandInfo`.
 const COMMAND: &str = "MESOS_TASK_COMMAND";
 
+/// Set if the task is stopped with the signal of this number, which only its main process gets.
+const STOP_SIGNAL: &str = "MESOS_TASK_STOP_SIGNAL";
+
 /// The interval between checks for signaled processes that outlive the command.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -52,6 +55,9 @@ pub(crate) struct Child {
     root: ProcessId,
     /// The descendants at the time of the last signal. They cannot be traced once their parents have exited.
     signaled: Arc<Mutex<Vec<ProcessId>>>,
+    /// The descendants at the time when only the process itself was asked to stop.
+    spared: Arc<Mutex<Vec<ProcessId>>>,
+    stop_signal: Option<Signal>,
     /// The processes of the executor's container.
     container: Arc<Mutex<ProcessList>>,
 }
@@ -100,15 +106,22 @@ impl Child {
         let started = Self {
             root: ProcessId { pid, start_ticks },
             signaled: Arc::default(),
+            spared: Arc::default(),
+            stop_signal: std::env::var(STOP_SIGNAL)
+                .ok()
+                .and_then(|it| Signal::try_from(it.parse::<i32>().ok()?).ok()),
             container: Arc::new(Mutex::new(container)),
         };
         let tree = started.clone();
         let ended = async move {
-            let status = child.wait().await.map_or(0, ExitStatusExt::into_raw);
+            let status = child.wait().await.unwrap_or_default();
+            if let Some(signal) = tree.stop_signal.filter(|signal| status.signal() == Some(*signal as i32)) {
+                tree.signal_spared(signal);
+            }
             while tree.has_survivors() {
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
-            status
+            status.into_raw()
         };
         Ok((started, ended))
     }
@@ -136,6 +149,9 @@ impl Child {
 
     /// Includes the container's daemonized processes in the next signal. Blocks while it lists them.
     pub(crate) fn adopt_orphans(&self) -> io::Result<()> {
+        if self.stop_signal.is_some() {
+            return Ok(());
+        }
         // They have become siblings of the executor. Their environment shows that they are from its container.
         let Ok(directory) = std::env::var("MESOS_DIRECTORY") else { return Ok(()) };
         let variable = format!("MESOS_DIRECTORY={directory}");
@@ -152,6 +168,9 @@ impl Child {
 
     /// Sends a signal to the process and its descendants. Blocks while it lists them.
     pub(crate) fn signal(&self, signal: Signal) -> io::Result<()> {
+        if let Some(stop_signal) = self.stop_signal.filter(|_| signal == Signal::SIGTERM) {
+            return self.signal_main_process(stop_signal);
+        }
         let mut signaled = self.signaled();
         let descendants =
             if self.root.is_running() { self.signal_tree(self.root.pid, signal)? } else { Vec::new() };
@@ -167,6 +186,27 @@ impl Child {
             signaled.clear();
         }
         Ok(())
+    }
+
+    fn signal_main_process(&self, signal: Signal) -> io::Result<()> {
+        let processes = self.processes()?;
+        let tree = proc::process_tree(&processes, self.root.pid, &[self.root.pid]);
+        let descendants = processes.iter().filter(|process| tree.contains(&process.pid)).map(ProcessId::of);
+        *self.spared.lock().unwrap_or_else(PoisonError::into_inner) = descendants.collect();
+        if self.root.is_running() {
+            // It may exit at any time.
+            let _ = kill(Pid::from_raw(self.root.pid as i32), signal);
+        }
+        Ok(())
+    }
+
+    /// Passes on the signal that has killed the main process. A shell does not do that for its children.
+    fn signal_spared(&self, signal: Signal) {
+        let mut spared = std::mem::take(&mut *self.spared.lock().unwrap_or_else(PoisonError::into_inner));
+        spared.retain(|process| {
+            process.is_running() && kill(Pid::from_raw(process.pid as i32), signal).is_ok()
+        });
+        self.signaled().extend(spared);
     }
 
     /// Signals a process and its descendants, and returns the descendants that received the signal.
