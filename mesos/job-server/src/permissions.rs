@@ -113,7 +113,11 @@ impl Permissions {
         let denying_acl = |action: Action| {
             let (acl, name) = match action {
                 Action::ViewTask => ("view_tasks", &access.user),
-                Action::RunTask => ("run_tasks", &access.user),
+                Action::RunTask => {
+                    let denied =
+                        access.image_user.as_ref().filter(|user| !self.allows((action, (*user).clone())));
+                    ("run_tasks", denied.unwrap_or(&access.user))
+                }
                 Action::ReserveResources | Action::CreateVolume if !access.creates_volumes => return None,
                 Action::ReserveResources => ("reserve_resources", &access.role),
                 Action::CreateVolume => ("create_volumes", &access.role),

@@ -12,7 +12,7 @@ use crate::header::Goal;
 use crate::instance::InheritedVolumes;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
-use crate::spec::{INSTANCES_MAX, Kind, Problem, Source, Spec, Volume};
+use crate::spec::{Edition, INSTANCES_MAX, ImageUser, Kind, Problem, Source, Spec, Volume};
 use crate::versions::Tasks;
 use crate::view::Plan;
 
@@ -41,6 +41,7 @@ impl Scheduler {
     ///
     /// Fails if applying it would fail.
     pub fn plan(&self, spec: &Spec, volumes: Volumes, allowed: Permission<'_>) -> Result<Plan, Error> {
+        let edition_2_changes = spec.edition_2_changes();
         let spec =
             self.admit(&spec.name, &Change::Apply { spec: Arc::new(spec.clone()), volumes }, allowed)?;
         let job = self.state.job(&spec.name);
@@ -64,6 +65,7 @@ impl Scheduler {
             stop: running.saturating_sub(count),
             count: Some(spec.count),
             user: spec.user.clone(),
+            edition_2_changes,
             warnings: [spec.warnings(), self.lost_ports(&spec, allowed)].concat(),
         })
     }
@@ -145,10 +147,21 @@ impl Scheduler {
         if std::mem::take(&mut spec.keep_count) {
             spec.try_templates().map_err(Error::Field)?;
         }
-        spec.user.get_or_insert_with(|| self.framework.user.clone());
+        self.fill_in_users(&mut spec, allowed);
+        // An edition without an effect must neither replace tasks nor make the log unreadable for an earlier release.
+        if !spec.has_oci_images() {
+            spec.edition = Edition::First;
+        }
         if !allowed(&spec) {
             let access = spec.access();
-            let subject = format!("jobs with user '{}' and role '{}'", access.user, access.role);
+            let image_user = match access.image_user.as_deref() {
+                None => String::new(),
+                Some("root") => {
+                    ", and an image_user that is no UID:GID and so needs the user 'root'".to_owned()
+                }
+                Some(user) => format!(", and image_user '{user}'"),
+            };
+            let subject = format!("jobs with user '{}' and role '{}'{image_user}", access.user, access.role);
             return Err(Error::Forbidden { subject, access });
         }
         if let Some(job) = self.changeable(name, allowed)? {
@@ -158,6 +171,20 @@ impl Scheduler {
             )?;
         }
         Ok(Arc::new(spec))
+    }
+
+    /// An image can name any user, so it selects its own only for a caller who may run tasks as root.
+    fn fill_in_users(&self, spec: &mut Spec, allowed: Permission<'_>) {
+        if spec.user.is_some() {
+            return;
+        }
+        spec.user = Some(self.framework.user.clone());
+        if spec.has_oci_images() && spec.image_user.is_none() {
+            spec.image_user = Some(ImageUser::OfImage(true));
+            if !allowed(spec) {
+                spec.image_user = None;
+            }
+        }
     }
 
     /// Returns a job's count, or the count that its inherited tasks imply.

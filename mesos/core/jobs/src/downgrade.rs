@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::header::Header;
-use crate::spec::{File, Kind, Network, OnChange, Promotion, Protocol, Source, Spec, Volume};
+use crate::spec::{Edition, File, Kind, Network, OnChange, Promotion, Protocol, Source, Spec, Volume};
 use crate::state::{Entry, Record, State};
 use crate::view::Status;
 
@@ -45,6 +45,7 @@ impl Spec {
 
     fn keys_of_0_1_3(&self) -> Vec<&'static str> {
         let of_server = used([
+            ("edition = 2", self.has_oci_images()),
             ("priority", self.priority != 0),
             ("update.stop_first", self.update.stop_first),
             ("a check's args", self.probes().any(|(_, probe)| !probe.args.is_empty())),
@@ -56,6 +57,11 @@ impl Spec {
     /// Returns it without the keys that the clients of release 0.1.2 refuse.
     pub(crate) fn for_released_clients(&self) -> Self {
         let mut spec = self.clone();
+        spec.edition = Edition::First;
+        spec.image_credentials = None;
+        spec.image_user = None;
+        spec.stop_signal = None;
+        spec.working_dir = None;
         spec.priority = 0;
         spec.update.stop_first = false;
         if let Some(health) = &mut spec.health {
@@ -74,8 +80,10 @@ impl Spec {
             file.literal = false;
             file.on_edit = OnChange::Restart;
         }
-        for sidecar in &mut spec.sidecars {
-            sidecar.restart_alone = false;
+        for member in spec.init.iter_mut().chain(&mut spec.sidecars) {
+            member.restart_alone = false;
+            member.stop_signal = None;
+            member.working_dir = None;
         }
         spec
     }

@@ -232,7 +232,11 @@ impl Inventory {
                 required.difference(features).next().map_or(Ok(()), |it| Err(Misfit::Feature(*it)))
             }
             // The lack of any other feature fails the launch.
-            Some(None) if !required.contains(&Feature::TaskOptions) => Ok(()),
+            Some(None)
+                if ![Feature::TaskOptions, Feature::OciProcess].iter().any(|it| required.contains(it)) =>
+            {
+                Ok(())
+            }
             Some(None) | None => Err(Misfit::FeaturesUnknown),
         }
     }

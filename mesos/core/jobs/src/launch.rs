@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 pub(crate) use container::sandbox_mount;
+use mesos_api::oci;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::offer::operation::LaunchGroup;
 use mesos_api::v1::{
@@ -175,14 +176,21 @@ impl Launch<'_> {
         let secrets = spec.secrets.iter().map(|(name, secret)| secret_variable(name.clone(), secret));
         // A member with an image of its own is another program, which has no use for the job's archives.
         let uris = spec.uris.iter().filter(|_| program.image == spec.image.as_ref());
-        Some(CommandInfo {
+        // A definition from before that prefix was reserved must not select a user with it.
+        let variables =
+            plain.chain(secrets).filter(|variable| !variable.name.starts_with(oci::VARIABLE_PREFIX));
+        let mut command = CommandInfo {
             shell: Some(program.command.is_some()),
             value: program.command.or(executable).cloned(),
             arguments: expanded.arguments,
             user: spec.user.clone(),
             uris: uris.map(|uri| command_info::Uri { value: uri.clone(), ..Default::default() }).collect(),
-            environment: Some(Environment { variables: plain.chain(secrets).collect() }),
-        })
+            environment: Some(Environment { variables: variables.collect() }),
+        };
+        if let Some(options) = spec.process_options(program) {
+            options.add_to(&mut command);
+        }
+        Some(command)
     }
 }
 
@@ -213,11 +221,18 @@ fn discovery(spec: &Spec, task: &Task) -> Option<DiscoveryInfo> {
 }
 
 fn secret_variable(name: String, secret: &Secret) -> Variable {
-    let Secret { value, reference, key } = secret.clone();
-    let secret = v1::Secret {
+    Variable {
+        name,
+        r#type: Some(variable::Type::Secret.into()),
+        value: None,
+        secret: Some(wire_secret(secret.clone())),
+    }
+}
+
+fn wire_secret(Secret { value, reference, key }: Secret) -> v1::Secret {
+    v1::Secret {
         r#type: Some(if value.is_some() { secret::Type::Value } else { secret::Type::Reference }.into()),
         value: value.map(|text| secret::Value { data: text.into() }),
         reference: reference.map(|name| secret::Reference { name, key }),
-    };
-    Variable { name, r#type: Some(variable::Type::Secret.into()), value: None, secret: Some(secret) }
+    }
 }

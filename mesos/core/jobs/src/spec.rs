@@ -3,6 +3,7 @@
 mod checks;
 mod depth;
 mod diff;
+mod edition;
 mod file;
 mod member;
 mod parse;
@@ -22,6 +23,7 @@ pub(crate) use checks::Probe;
 pub use checks::{Health, Readiness};
 pub use depth::DEPTH_MAX;
 pub use diff::Difference;
+pub use edition::{Edition, ImageUser};
 pub(crate) use file::Reference;
 pub use file::{File, Mode, OnChange, Signal};
 pub use member::Member;
@@ -57,6 +59,9 @@ pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 pub struct Spec {
     /// The unique name.
     pub name: String,
+    /// The set of defaults: 1, or 2, under which images run as under Docker.
+    #[serde(skip_serializing_if = "is_default")]
+    pub edition: Edition,
     /// When instances run.
     #[serde(deserialize_with = "any_case")]
     pub kind: Kind,
@@ -80,6 +85,18 @@ pub struct Spec {
     pub expand: bool,
     /// A container image.
     pub image: Option<String>,
+    /// The name of a stored secret with the credentials for the registries of the job's images.
+    #[serde(skip_serializing_if = "is_default")]
+    pub image_credentials: Option<String>,
+    /// The user of the processes in images, in which case `user` only owns the job.
+    #[serde(skip_serializing_if = "is_default")]
+    pub image_user: Option<ImageUser>,
+    /// A replacement for the image's stop signal.
+    #[serde(skip_serializing_if = "is_default")]
+    pub stop_signal: Option<String>,
+    /// A replacement for the image's directory. A relative path is in the sandbox.
+    #[serde(skip_serializing_if = "is_default")]
+    pub working_dir: Option<String>,
     /// The user that tasks run as. Defaults to the framework's.
     pub user: Option<String>,
     /// The role whose resources the job uses.
@@ -140,6 +157,7 @@ impl Default for Spec {
     fn default() -> Self {
         Self {
             name: String::new(),
+            edition: Edition::First,
             kind: Kind::Service,
             count: 1,
             keep_count: false,
@@ -149,6 +167,10 @@ impl Default for Spec {
             entrypoint_args: Vec::new(),
             expand: false,
             image: None,
+            image_credentials: None,
+            image_user: None,
+            stop_signal: None,
+            working_dir: None,
             user: None,
             role: "*".to_owned(),
             priority: 0,
@@ -282,6 +304,7 @@ impl Spec {
     pub fn access(&self) -> Access {
         Access {
             user: self.user.clone().unwrap_or_default(),
+            image_user: self.oci_user().to_authorize(),
             role: self.role.clone(),
             creates_volumes: self.has_local_volumes(),
         }
@@ -293,6 +316,8 @@ impl Spec {
 pub struct Access {
     /// The user that tasks run as.
     pub user: String,
+    /// Another user that they need, for a user of their images.
+    pub image_user: Option<String>,
     /// The role whose resources they use.
     pub role: String,
     /// Whether the job has local volumes.

@@ -14,8 +14,8 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::spec::{
-    self, Interval, Kind, Missed, Mode, Network, OnChange, Overlap, Parameter, Port, Promotion, Protocol,
-    Size, Source, Spec, is_default,
+    self, Edition, ImageUser, Interval, Kind, Missed, Mode, Network, OnChange, Overlap, Parameter, Port,
+    Promotion, Protocol, Size, Source, Spec, is_default,
 };
 
 pub(crate) fn serialize<S: Serializer>(spec: &Arc<Spec>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -166,6 +166,16 @@ struct Definition {
     readiness: Option<Readiness>,
     #[serde(default, skip_serializing_if = "is_default")]
     priority: i32,
+    #[serde(default, skip_serializing_if = "is_default")]
+    edition: Edition,
+    #[serde(default, skip_serializing_if = "is_default")]
+    image_credentials: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    image_user: Option<ImageUser>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    stop_signal: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    working_dir: Option<String>,
 }
 
 /// What a port has besides its number on the agent.
@@ -205,6 +215,10 @@ struct Member {
     resources: Requests,
     #[serde(default, skip_serializing_if = "is_default")]
     restart_alone: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    stop_signal: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    working_dir: Option<String>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -266,6 +280,11 @@ impl From<Spec> for Definition {
             sidecars: spec.sidecars.into_iter().map(Into::into).collect(),
             readiness: spec.readiness.map(Into::into),
             priority: spec.priority,
+            edition: spec.edition,
+            image_credentials: spec.image_credentials,
+            image_user: spec.image_user,
+            stop_signal: spec.stop_signal,
+            working_dir: spec.working_dir,
         }
     }
 }
@@ -318,6 +337,11 @@ impl TryFrom<Definition> for Spec {
             sidecars: stored.sidecars.into_iter().map(Into::into).collect(),
             readiness: stored.readiness.map(Into::into),
             priority: stored.priority,
+            edition: stored.edition,
+            image_credentials: stored.image_credentials,
+            image_user: stored.image_user,
+            stop_signal: stored.stop_signal,
+            working_dir: stored.working_dir,
         })
     }
 }
@@ -339,16 +363,59 @@ impl From<File> for spec::File {
 
 impl From<spec::Member> for Member {
     fn from(member: spec::Member) -> Self {
-        let spec::Member { name, image, command, args, entrypoint_args, env, resources, restart_alone } =
-            member;
-        Self { name, image, command, args, entrypoint_args, env, resources: resources.into(), restart_alone }
+        let spec::Member {
+            name,
+            image,
+            command,
+            args,
+            entrypoint_args,
+            env,
+            resources,
+            restart_alone,
+            stop_signal,
+            working_dir,
+        } = member;
+        Self {
+            name,
+            image,
+            command,
+            args,
+            entrypoint_args,
+            env,
+            resources: resources.into(),
+            restart_alone,
+            stop_signal,
+            working_dir,
+        }
     }
 }
 
 impl From<Member> for spec::Member {
     fn from(stored: Member) -> Self {
-        let Member { name, image, command, args, entrypoint_args, env, resources, restart_alone } = stored;
-        Self { name, image, command, args, entrypoint_args, env, resources: resources.into(), restart_alone }
+        let Member {
+            name,
+            image,
+            command,
+            args,
+            entrypoint_args,
+            env,
+            resources,
+            restart_alone,
+            stop_signal,
+            working_dir,
+        } = stored;
+        Self {
+            name,
+            image,
+            command,
+            args,
+            entrypoint_args,
+            env,
+            resources: resources.into(),
+            restart_alone,
+            stop_signal,
+            working_dir,
+        }
     }
 }
 

@@ -18,6 +18,7 @@ impl Spec {
             Feature::TaskOptions => self.needs_task_options(),
             Feature::TaskOptions2 => !self.executor_keys_of_0_1_3().is_empty(),
             Feature::Images => self.images().next().is_some(),
+            Feature::OciProcess => self.has_oci_images(),
             // Image support includes them.
             Feature::Mounts => self.images().next().is_none() && self.volumes.iter().any(is_mounted),
             Feature::BridgeNetwork => self.network == Network::Bridge,

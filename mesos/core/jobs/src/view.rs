@@ -308,6 +308,9 @@ pub struct Plan {
     /// The user that tasks would run as.
     #[serde(default)]
     pub user: Option<String>,
+    /// What `edition = 2` would change, for a file with an image and without that key.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub edition_2_changes: Vec<String>,
     /// Likely mistakes in the file.
     #[serde(default)]
     pub warnings: Vec<String>,

@@ -66,6 +66,10 @@ pub(super) async fn plan(args: &File) -> Result<()> {
             lines.push(verdict(&plan, &spec, &fit));
             lines.extend(fit.unchecked.iter().map(|item| format!("not checked: whether {item}")));
         }
+        if !plan.edition_2_changes.is_empty() {
+            lines.push("with edition = 2:".to_owned());
+            lines.extend(plan.edition_2_changes.iter().map(|change| format!("  {change}")));
+        }
         for text in lines {
             line(&plain(&text))?;
         }

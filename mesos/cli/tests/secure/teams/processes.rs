@@ -165,7 +165,47 @@ fn jobs(teams: &Teams) {
     let apply = |settings: &str| {
         teams.secure.scratch.file("job.toml", &format!("name = 'other'\ncommand = 'true'\n{settings}"))
     };
+    if teams.has_image {
+        images(teams);
+    }
     for settings in ["user = 'games'", "user = 'nobody'", "role = 'zebra'", "role = '*'"] {
         teams.refuse("job apply", &[&apply(settings)], REFUSED);
     }
+}
+
+/// The image's `USER` is that of the other team.
+fn images(teams: &Teams) {
+    let file = |name: &str, settings: &str| {
+        let command =
+            "command = 'id -u; id -G; cat /etc/a'\nfiles = [{ path = '/etc/a', template = 'a', mode = 600 }]";
+        let text =
+            format!("name = '{name}'\nkind = 'batch'\nedition = 2\nimage = 'app:1'\n{command}\n{settings}");
+        teams.secure.scratch.file("job.toml", &text)
+    };
+    teams.succeed("ann", "job apply", &[&file("own-user", "")]);
+    assert_eq!(teams.succeed("ann", "job logs own-user", &[]), "1\n1\na");
+    for user in ["true", "'games'", "5", "'0'", "'4321:4321'"] {
+        teams.refuse("job apply", &[&file("other", &format!("image_user = {user}"))], REFUSED);
+    }
+    teams.refuse("job apply", &[&file("other", "env.MESOS_OCI_USER = 5")], "reserved");
+    teams.refuse("run --master MASTER --env MESOS_OCI_PROCESS=1 --env MESOS_OCI_USER=5 true", &[], REFUSED);
+
+    let original = teams.secure.read("security/acls.json");
+    let mut acls: Value = serde_json::from_str(&original).unwrap();
+    let entry = json!({ "principals": { "values": ["ann", "jobs"] }, "users": { "values": ["4321:4321"] } });
+    acls["run_tasks"].as_array_mut().unwrap().insert(0, entry);
+    teams.secure.scratch.file("security/acls.json", &acls.to_string());
+    teams.secure.succeed("security sync", &[]);
+    let granted = file("granted", "image_user = '4321:4321'\nrestart = { retries = 30, delay = '200ms' }");
+    crate::harness::until("the permission", || {
+        teams.run("ann", "job apply", &[&granted]).code.filter(|it| *it == 0)
+    });
+    assert_eq!(teams.succeed("ann", "job logs granted", &[]), "4321\n4321\na");
+    for name in ["own-user", "granted"] {
+        teams.succeed("ann", "job stop --purge", &[name]);
+    }
+    teams.secure.scratch.file("security/acls.json", &original);
+    teams.secure.succeed("security sync", &[]);
+    let revoked = file("other", "image_user = '4321:4321'");
+    crate::harness::until("the refusal", || teams.run("ann", "job plan", &[&revoked]).stderr.find(REFUSED));
 }

@@ -4,8 +4,8 @@ use mesos_api::v1::volume::source::{SandboxPath, sandbox_path};
 use mesos_api::v1::{self, ContainerInfo, LinuxInfo, NetworkInfo, container_info, network_info, volume};
 use mesos_task_options::{directory_path, file_path};
 
-use super::Launch;
-use crate::spec::{Limits, Network, Program, Protocol, Source, Volume};
+use super::{Launch, wire_secret};
+use crate::spec::{Limits, Network, Program, Protocol, Secret, Source, Volume};
 
 /// The network that an agent has with `--bridge_network`.
 const BRIDGE_NETWORK: &str = "mesos-bridge";
@@ -34,7 +34,12 @@ impl Launch<'_> {
     /// Returns the container of a program, unless it needs no description.
     pub(super) fn container(&self, program: Program<'_>) -> Option<ContainerInfo> {
         let spec = self.spec();
-        let image = program.image.map(|name| self.images.image(name));
+        let mut image = program.image.map(|name| self.images.image(name));
+        if let Some(docker) = image.as_mut().and_then(|image| image.docker.as_mut()) {
+            let stored =
+                |name: &String| wire_secret(Secret { value: None, reference: Some(name.clone()), key: None });
+            docker.config = spec.image_credentials.as_ref().map(stored);
+        }
         let plain = ContainerInfo {
             r#type: container_info::Type::Mesos.into(),
             mesos: Some(container_info::MesosInfo::default()),
@@ -47,7 +52,7 @@ impl Launch<'_> {
         };
         if !spec.is_group() {
             self.join_network(&mut container);
-        } else if spec.limits != Limits::default() {
+        } else if spec.limits != Limits::default() || spec.has_oci_images() {
             container.linux_info = Some(LinuxInfo { share_cgroups: Some(false), ..LinuxInfo::default() });
         }
         (container != plain).then_some(container)

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::offer::operation::LaunchGroup;
 use mesos_api::v1::{
     self, CommandInfo, ContainerInfo, Environment, ExecutorInfo, TaskGroupInfo, TaskInfo, container_info,
@@ -73,6 +74,11 @@ impl Launch<'_> {
             shutdown_grace_period: Some(duration(Interval(spec.kill_grace_period.0 * 2 + SHUTDOWN_MARGIN))),
             ..ExecutorInfo::default()
         };
+        if let Some(command) = executor.command.as_mut().filter(|_| spec.has_oci_images()) {
+            let mut options = ProcessOptions::default();
+            options.prepares_volumes = spec.image.is_some();
+            options.add_to(command);
+        }
         self.ask_for_digests(&mut executor.labels);
         executor
     }

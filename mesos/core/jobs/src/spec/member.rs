@@ -24,6 +24,12 @@ pub struct Member {
     /// Environment variables in addition to the job's.
     #[serde(deserialize_with = "values::texts")]
     pub env: BTreeMap<String, String>,
+    /// A replacement for its image's stop signal.
+    #[serde(skip_serializing_if = "is_default")]
+    pub stop_signal: Option<String>,
+    /// A replacement for its image's directory. With the job's image, it defaults to the job's.
+    #[serde(skip_serializing_if = "is_default")]
+    pub working_dir: Option<String>,
     /// Its resources, in addition to the job's.
     pub resources: Requests,
     /// Whether a sidecar that exits starts again by itself, instead of failing the task.
@@ -38,6 +44,9 @@ pub(crate) struct Program<'a> {
     pub(crate) command: Option<&'a String>,
     pub(crate) args: &'a [String],
     pub(crate) entrypoint_args: &'a [String],
+    pub(crate) stop_signal: Option<&'a String>,
+    pub(crate) working_dir: Option<&'a String>,
+    pub(crate) is_sidecar: bool,
     /// The variables that it has in addition to the job's.
     pub(crate) own_env: Option<&'a BTreeMap<String, String>>,
 }
@@ -49,6 +58,9 @@ impl Spec {
             command: self.command.as_ref(),
             args: &self.args,
             entrypoint_args: &self.entrypoint_args,
+            stop_signal: self.stop_signal.as_ref(),
+            working_dir: self.working_dir.as_ref(),
+            is_sidecar: false,
             own_env: None,
         }
     }
@@ -59,6 +71,12 @@ impl Spec {
             command: member.command.as_ref(),
             args: &member.args,
             entrypoint_args: &member.entrypoint_args,
+            stop_signal: member.stop_signal.as_ref(),
+            working_dir: member
+                .working_dir
+                .as_ref()
+                .or(self.working_dir.as_ref().filter(|_| member.image.is_none())),
+            is_sidecar: self.sidecars.iter().any(|sidecar| sidecar.name == member.name),
             own_env: Some(&member.env),
         }
     }

@@ -4,6 +4,7 @@ mod group;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mesos_api::oci;
 use serde_json::json;
 
 use super::diff::leaves;
@@ -67,6 +68,7 @@ fn validate_path(path: &str, field: &str) -> Result<(), Problem> {
 
 fn validate_variable_name(name: &str, field: &str) -> Result<(), Problem> {
     require(!name.is_empty() && !name.contains(['=', '\0']), field, "is not a valid variable name")?;
+    require(!name.starts_with(oci::VARIABLE_PREFIX), field, "the prefix MESOS_OCI_ is reserved")?;
     require(!name.starts_with("MESOS_JOB_"), field, "the prefix MESOS_JOB_ is reserved")
 }
 
@@ -142,6 +144,7 @@ impl Spec {
         self.validate_system_job()?;
         self.validate_update()?;
         self.validate_members()?;
+        self.validate_edition()?;
         self.validate_expansion(None)?;
         self.validate_files()?;
         self.try_templates()?;

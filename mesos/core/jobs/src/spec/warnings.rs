@@ -13,6 +13,7 @@ impl Spec {
     /// Returns the likely mistakes in this definition.
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings = self.relative_paths();
+        warnings.extend(self.unseen_downloads());
         warnings.extend(self.signal_to_shell());
         warnings.extend(self.unexpanded_port());
         warnings.extend(self.dropped_variables());
@@ -45,11 +46,22 @@ impl Spec {
         })
     }
 
-    fn relative_paths(&self) -> Vec<String> {
-        if self.image.is_none() || self.refers_to_sandbox() {
+    fn unseen_downloads(&self) -> Option<String> {
+        let is_affected = self.has_oci_images() && self.image.is_some() && !self.uris.is_empty();
+        let is_named = self.texts().any(|text| SANDBOX_REFERENCES.iter().any(|it| text.contains(it)));
+        (is_affected && !self.starts_in_sandbox() && !is_named).then(|| {
+            "the files of 'uris' are in $MESOS_SANDBOX, not in the image's working directory: use that path, or set \
+             working_dir = \".\""
+                .to_owned()
+        })
+    }
+
+    pub(super) fn relative_paths(&self) -> Vec<String> {
+        if self.image.is_none() || self.starts_in_sandbox() {
             return Vec::new();
         }
-        let volumes = self.volumes.iter().filter(|volume| !volume.has_absolute_path()).map(|volume| {
+        let is_missed = |path: &str| !path.starts_with('/') && !self.refers_to(path);
+        let volumes = self.volumes.iter().filter(|volume| is_missed(&volume.path)).map(|volume| {
             format!(
                 "volume '{0}' is mounted at $MESOS_SANDBOX/{0}, not in the image's working directory, and \
                  data written elsewhere is lost with the task: set 'path' to the absolute path that the \
@@ -57,7 +69,7 @@ impl Spec {
                 volume.path
             )
         });
-        let files = self.files.iter().filter(|file| !file.path.starts_with('/')).map(|file| {
+        let files = self.files.iter().filter(|file| is_missed(&file.path)).map(|file| {
             format!(
                 "file '{0}' is at $MESOS_SANDBOX/{0}, not in the image's working directory: use an absolute path",
                 file.path
@@ -66,10 +78,29 @@ impl Spec {
         volumes.chain(files).collect()
     }
 
-    fn refers_to_sandbox(&self) -> bool {
-        let mut texts =
-            self.command.iter().chain(&self.args).chain(&self.entrypoint_args).chain(self.env.values());
-        texts.any(|text| SANDBOX_REFERENCES.iter().any(|reference| text.contains(reference)))
+    fn starts_in_sandbox(&self) -> bool {
+        let is_sandbox =
+            |path: &String| !path.starts_with('/') || SANDBOX_REFERENCES.iter().any(|it| path.contains(it));
+        self.working_dir.as_ref().is_some_and(is_sandbox)
+    }
+
+    fn texts(&self) -> impl Iterator<Item = &String> {
+        self.command.iter().chain(&self.args).chain(&self.entrypoint_args).chain(self.env.values())
+    }
+
+    /// Returns whether the definition names a path of the sandbox. Under edition 1 any mention of the sandbox counts,
+    /// because that is often the directory.
+    fn refers_to(&self, path: &str) -> bool {
+        let names = |text: &str, sandbox: &str| {
+            let text = text.replace(['}', '"'], "");
+            let forms = [format!("{sandbox}/{path}"), format!("cd ${sandbox}"), format!("cd {sandbox}")];
+            if self.has_oci_images() {
+                forms.iter().any(|it| text.contains(it))
+            } else {
+                text.contains(sandbox)
+            }
+        };
+        self.texts().any(|text| SANDBOX_REFERENCES.iter().any(|sandbox| names(text, sandbox)))
     }
 
     fn signal_to_shell(&self) -> Option<String> {

@@ -3,6 +3,7 @@
 mod canaries;
 mod discovery;
 mod door;
+mod editions;
 mod file;
 mod groups;
 mod harness;

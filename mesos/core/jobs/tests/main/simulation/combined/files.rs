@@ -18,7 +18,11 @@ pub(super) const JOBS: [(&str, &str); 6] = [
 const OPTIONS: &[&[&str]] = &[
     &["keep_count = true"],
     &["priority = 5", "priority = -5"],
-    &["image = 'base'"],
+    &[
+        "image = 'base'",
+        "image = 'base'; edition = 2; image_user = '999:999'; image_credentials = 'registry'",
+        "image = 'base'; edition = 2; stop_signal = 'SIGINT'; working_dir = '.'",
+    ],
     &["expand = true"],
     &["user = 'app'; uris = ['http://files/a.tgz']; kill_grace_period = 3"],
     &[
@@ -42,6 +46,7 @@ const OPTIONS: &[&[&str]] = &[
     &[
         "init = [{ name = 'one', command = 'true', env = { A1 = 1 }, resources = { cpus = 0.01, mem = 8 } }]",
         "init = [{ name = 'one', args = ['true'], resources.cpus = 0.01 }]",
+        "init = [{ name = 'one', args = ['true'], stop_signal = 'INT', working_dir = '/', resources.cpus = 0.01 }]",
     ],
     &[
         "sidecars = [{ name = 'two', command = 'serve', restart_alone = true, resources.cpus = 0.01 }]",
