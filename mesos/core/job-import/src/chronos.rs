@@ -13,7 +13,7 @@ use crate::job_file::{JobFile, SECONDS_MAX, duration};
 use crate::node::Node;
 use crate::report::is_empty;
 use crate::task::{self, Resources, Zero};
-use crate::{Error, placement, volumes};
+use crate::{Error, docker, placement, references, volumes};
 
 const DEFAULT_RESOURCES: Resources = Resources { cpus: 0.1, mem: 128, disk: 256 };
 /// The default of Chronos' `--failure_retry`.
@@ -45,7 +45,8 @@ pub(crate) fn convert(job: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
     command(job, file)?;
     task::copy_text(&job.get("runAsUser")?, "user", file)?;
     task::uris(job, file)?;
-    task::resources(job, DEFAULT_RESOURCES, Zero::Default, file)?;
+    docker::convert(&container, &job.get("runAsUser")?, &container.get("parameters")?, file)?;
+    let requests = task::resources(job, DEFAULT_RESOURCES, Zero::Default, file)?;
     if volumes::convert(&container, file)? {
         return Err(container.get("volumes")?.invalid("no persistent volume in a Chronos job"));
     }
@@ -60,7 +61,8 @@ pub(crate) fn convert(job: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
     if retries > 0 {
         file.set("restart", json!({ "retries": retries, "delay": RETRY_DELAY }));
     }
-    variables(job, file)
+    references::check(job, &["command", "arguments", "environmentVariables", "fetch", "uris"])?;
+    variables(job, requests, file)
 }
 
 fn trigger(job: &Node<'_>) -> Result<Trigger, Error> {
@@ -80,6 +82,7 @@ fn trigger(job: &Node<'_>) -> Result<Trigger, Error> {
     };
     let zone_field = job.get("scheduleTimeZone")?;
     let zone = zone_field.text()?;
+    let seconds = interval::fixed_period(text).filter(|seconds| *seconds <= SECONDS_MAX);
     let reason = match interval::to_cron(text, zone) {
         Ok(cron) if is_disabled => format!("the job is disabled; to enable it, schedule it with {cron}"),
         Ok(cron) => {
@@ -87,7 +90,17 @@ fn trigger(job: &Node<'_>) -> Result<Trigger, Error> {
             if cron.differs_at_dst {
                 zone_field.report("runs keep their local time when daylight saving time begins or ends");
             }
-            return schedule(job, &cron).map(Trigger::Schedule);
+            let mut table = json!({ "cron": cron.expression });
+            if let Some(zone) = cron.zone {
+                table["time_zone"] = zone.into();
+            }
+            return schedule(job, table).map(Trigger::Schedule);
+        }
+        Err(_) if !is_disabled && seconds.is_some() => {
+            field.report(
+                "keeps its period, but runs are at multiples of it since 1970, and not from the start time",
+            );
+            return schedule(job, json!({ "every": seconds.map(duration) })).map(Trigger::Schedule);
         }
         Err(problem) => format!("{problem}; start the job with `mesos job run`, or write a schedule.cron"),
     };
@@ -98,11 +111,7 @@ fn trigger(job: &Node<'_>) -> Result<Trigger, Error> {
     Ok(Trigger::Manual)
 }
 
-fn schedule(job: &Node<'_>, cron: &interval::Cron<'_>) -> Result<Value, Error> {
-    let mut table = json!({ "cron": cron.expression });
-    if let Some(zone) = cron.zone {
-        table["time_zone"] = zone.into();
-    }
+fn schedule(job: &Node<'_>, mut table: Value) -> Result<Value, Error> {
     let concurrent = job.get("concurrent")?;
     if concurrent.flag()? == Some(true) {
         table["overlap"] = "allow".into();
@@ -114,7 +123,7 @@ fn schedule(job: &Node<'_>, cron: &interval::Cron<'_>) -> Result<Value, Error> {
 fn command(job: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
     let field = job.get("command")?;
     let command = field.text()?;
-    task::check_variables(&field, "CHRONOS_");
+
     let is_url = |text: &str| ["http://", "https://", "ftp://"].iter().any(|it| text.starts_with(it));
     if command.is_some_and(is_url) {
         field.report("a URL is not downloaded and run; add it to uris, and run the file in command");
@@ -155,9 +164,20 @@ fn network(container: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
     Ok(())
 }
 
-fn variables(job: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
+fn variables(job: &Node<'_>, requests: Resources, file: &mut JobFile) -> Result<(), Error> {
     let variables = Environment::new(HashSet::new(), file);
-    // In Chronos, the job's own variables do not override this one.
+    // In Chronos, the job's own variables do not override these.
+    let amounts = [("CPU", requests.cpus), ("MEM", requests.mem.into()), ("DISK", requests.disk.into())];
+    variables.provide_amounts("CHRONOS_", &amounts, file);
+    for (name, key) in [("CHRONOS_JOB_NAME", "name"), ("CHRONOS_JOB_OWNER", "owner")] {
+        let value = job.value[key].as_str().filter(|value| !value.contains('\0'));
+        variables.provide(name, &environment::escape(value.unwrap_or_default()), file);
+    }
+    if job.value.to_string().contains("CHRONOS_JOB_RUN_") {
+        job.get("command")?.note(
+            "CHRONOS_JOB_RUN_TIME and _ATTEMPT are not set; MESOS_JOB_RUN_TIME has the time in seconds",
+        );
+    }
     variables.provide("HOST", "${MESOS_JOB_IP}", file);
     for entry in job.get("environmentVariables")?.items()? {
         let name = entry.get("name")?.literal()?;

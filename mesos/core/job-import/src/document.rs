@@ -24,17 +24,22 @@ struct Document<'a> {
     report: &'a Report,
     names: Names,
     jobs: Vec<Job>,
+    rejected: Vec<(String, Error)>,
 }
 
 pub(crate) fn convert(value: &Value) -> Result<Import, Error> {
     let report = Report::default();
-    let mut document = Document { report: &report, names: Names::default(), jobs: Vec::new() };
+    let mut document =
+        Document { report: &report, names: Names::default(), jobs: Vec::new(), rejected: Vec::new() };
     let root = Node::new(value, String::new(), &report);
     let definitions = if value.is_array() { root.items()? } else { vec![root] };
     for definition in &definitions {
         document.add_definition(definition)?;
     }
-    Ok(Import { jobs: document.jobs, omitted: report.take("") })
+    if let (Some((_, error)), []) = (document.rejected.first(), document.jobs.as_slice()) {
+        return Err(error.clone());
+    }
+    Ok(Import { jobs: document.jobs, omitted: report.take(""), rejected: document.rejected })
 }
 
 impl Document<'_> {
@@ -42,6 +47,9 @@ impl Document<'_> {
         let has = |key| node.value.get(key).is_some();
         if has("containers") {
             node.get("containers")?.report(NO_PODS);
+        } else if node.value["run"].is_object() {
+            node.get("run")?
+                .report("Metronome jobs are not supported; write a job with kind = \"scheduled\"");
         } else if has("apps") || has("groups") || has("pods") {
             self.add_group(node, "/")?;
         } else if has("id") {
@@ -80,10 +88,17 @@ impl Document<'_> {
     }
 
     fn add_job(&mut self, outer: &Node<'_>, source: Source, origin: String) -> Result<(), Error> {
-        if self.jobs.len() == JOBS_MAX {
+        if self.jobs.len() + self.rejected.len() == JOBS_MAX {
             return Err(Error::TooManyJobs);
         }
         outer.consume();
+        if let Err(error) = self.convert_job(outer, source, origin.clone()) {
+            self.rejected.push((origin, error));
+        }
+        Ok(())
+    }
+
+    fn convert_job(&mut self, outer: &Node<'_>, source: Source, origin: String) -> Result<(), Error> {
         let report = Report::default();
         let node = Node::new(outer.value, outer.path.clone(), &report);
         let (name_key, command_key, rules) = match source {
@@ -99,8 +114,9 @@ impl Document<'_> {
         }
         let mut file = JobFile::default();
         file.set("name", name.as_str());
+        file.set("edition", 2);
         match source {
-            Source::Marathon => marathon::convert(&node, &name, &mut file)?,
+            Source::Marathon => marathon::convert(&node, &name, &origin, &mut file)?,
             Source::Chronos => chronos::convert(&node, &mut file)?,
         }
         if !["command", "args", "image"].iter().any(|key| file.has(key)) {

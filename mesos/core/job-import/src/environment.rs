@@ -23,6 +23,8 @@ impl Environment {
             "not a valid variable name"
         } else if name.starts_with("MESOS_JOB_") {
             "the prefix MESOS_JOB_ is reserved; rename the variable"
+        } else if name.starts_with("MESOS_OCI_") {
+            "the prefix MESOS_OCI_ is reserved; rename the variable"
         } else if self.is_defined(name, file) {
             "a port or another entry already defines this variable"
         } else if file.has("command") && !is_shell_variable(name) {
@@ -38,6 +40,13 @@ impl Environment {
     pub(crate) fn provide(&self, name: &str, template: &str, file: &mut JobFile) {
         if !self.is_defined(name, file) {
             file.set_in("env", name, template);
+        }
+    }
+
+    /// Defines the variables `<prefix>RESOURCE_*` with the amounts that a task requests.
+    pub(crate) fn provide_amounts(&self, prefix: &str, amounts: &[(&str, f64)], file: &mut JobFile) {
+        for (name, amount) in amounts {
+            self.provide(&format!("{prefix}RESOURCE_{name}"), &format!("{amount:?}"), file);
         }
     }
 

@@ -14,6 +14,7 @@
 #![forbid(unsafe_code)]
 
 mod chronos;
+mod docker;
 mod document;
 mod environment;
 mod error;
@@ -22,6 +23,7 @@ mod marathon;
 mod names;
 mod node;
 mod placement;
+mod references;
 mod report;
 mod task;
 mod volumes;
@@ -39,6 +41,8 @@ pub struct Import {
     /// Omissions that belong to no job: fields of groups, pods, and definitions with nothing to run.
     /// Their paths start at the root of the input.
     pub omitted: Vec<Omission>,
+    /// The apps and jobs that have an invalid field, each with its ID or name.
+    pub rejected: Vec<(String, Error)>,
 }
 
 /// A converted app or job.
@@ -67,7 +71,7 @@ pub struct Omission {
 ///
 /// # Errors
 ///
-/// Fails if the text is too large, is not JSON in one of these forms, or has a field of the wrong type.
+/// Fails if the text is too large, is not JSON in one of these forms, or has a field of the wrong type in every app and job.
 pub fn convert(text: &str) -> Result<Import, Error> {
     if text.len() > INPUT_BYTES_MAX {
         return Err(Error::TooLarge);

@@ -13,13 +13,17 @@ use crate::environment::{self, Environment};
 use crate::job_file::{JobFile, size};
 use crate::node::Node;
 use crate::task::{self, Resources, Zero};
-use crate::{Error, placement, volumes};
+use crate::{Error, docker, placement, references, volumes};
 
 const INSTANCES_MAX: u32 = 100_000;
+/// Marathon gives a task no variable for a longer label.
+const LABEL_BYTES_MAX: usize = 512;
+/// The version of a definition that is not from Marathon's API.
+const UNKNOWN_VERSION: &str = "1970-01-01T00:00:00.000Z";
 const ROLE_BYTES_MAX: usize = 1024;
 const DEFAULT_RESOURCES: Resources = Resources { cpus: 1.0, mem: 128, disk: 0 };
 
-pub(crate) fn convert(app: &Node<'_>, name: &str, file: &mut JobFile) -> Result<(), Error> {
+pub(crate) fn convert(app: &Node<'_>, name: &str, id: &str, file: &mut JobFile) -> Result<(), Error> {
     let instances = app.get("instances")?;
     let count = instances.clamp(instances.integer()?.unwrap_or(1), 0, INSTANCES_MAX);
     if count != 1 {
@@ -30,7 +34,8 @@ pub(crate) fn convert(app: &Node<'_>, name: &str, file: &mut JobFile) -> Result<
     command(app, file)?;
     task::copy_text(&app.get("user")?, "user", file)?;
     task::uris(app, file)?;
-    resources(app, file)?;
+    docker::convert(&container, &app.get("user")?, &container.get("docker")?.get("parameters")?, file)?;
+    let requests = resources(app, file)?;
     let is_stateful = volumes::convert(&container, file)?;
     role(app, file)?;
     if is_stateful && !file.has("role") {
@@ -43,14 +48,16 @@ pub(crate) fn convert(app: &Node<'_>, name: &str, file: &mut JobFile) -> Result<
     policies::restart(app, file)?;
     let min_healthy_max = if is_stateful { count.saturating_sub(1) } else { count };
     policies::update(app, count, min_healthy_max, file)?;
-    variables(app, &ports, file)
+    references::check(app, &["cmd", "args", "env", "healthChecks", "fetch", "uris"])?;
+    let variables = variables(app, &ports, file)?;
+    provide_app_variables(app, id, requests, &variables, file);
+    Ok(())
 }
 
 fn command(app: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
     let cmd = app.get("cmd")?;
     task::copy_text(&cmd, "command", file)?;
     if file.has("command") {
-        task::check_variables(&cmd, "MARATHON_APP_");
         return Ok(());
     }
     let args = app.get("args")?;
@@ -59,11 +66,11 @@ fn command(app: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
         program.required_text()?;
     }
     environment::set_arguments(key, &args.literals()?, file);
-    task::check_variables(&args, "MARATHON_APP_");
+
     Ok(())
 }
 
-fn resources(app: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
+fn resources(app: &Node<'_>, file: &mut JobFile) -> Result<Resources, Error> {
     let requests = task::resources(app, DEFAULT_RESOURCES, Zero::Literal, file)?;
     let gpus = app.get("gpus")?;
     if let Some(count @ 1..) = gpus.integer()? {
@@ -85,7 +92,7 @@ fn resources(app: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
             _ => {}
         }
     }
-    Ok(())
+    Ok(requests)
 }
 
 fn role(app: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
@@ -112,7 +119,7 @@ fn is_role(role: &str) -> bool {
     role.len() <= ROLE_BYTES_MAX && has_plain_characters && role.split('/').all(is_component)
 }
 
-fn variables(app: &Node<'_>, ports: &Ports, file: &mut JobFile) -> Result<(), Error> {
+fn variables(app: &Node<'_>, ports: &Ports, file: &mut JobFile) -> Result<Environment, Error> {
     let variables = Environment::new(ports.reserved_variables(), file);
     for (name, entry) in app.get("env")?.entries()? {
         if !variables.accept(name, &entry, file) {
@@ -133,5 +140,41 @@ fn variables(app: &Node<'_>, ports: &Ports, file: &mut JobFile) -> Result<(), Er
     }
     variables.provide("HOST", "${MESOS_JOB_IP}", file);
     ports.provide_variables(&variables, file);
-    Ok(())
+    Ok(variables)
+}
+
+/// Defines `MARATHON_APP_*` as Marathon does.
+fn provide_app_variables(
+    app: &Node<'_>,
+    id: &str,
+    requests: Resources,
+    variables: &Environment,
+    file: &mut JobFile,
+) {
+    let amounts = [("CPUS", requests.cpus), ("MEM", requests.mem.into()), ("DISK", requests.disk.into())];
+    variables.provide_amounts("MARATHON_APP_", &amounts, file);
+    let mut provide = |name: &str, value: &str| {
+        if !value.contains('\0') {
+            variables.provide(&format!("MARATHON_APP_{name}"), &environment::escape(value), file);
+        }
+    };
+    provide("RESOURCE_GPUS", &app.value["gpus"].as_u64().unwrap_or(0).to_string());
+    provide("ID", id);
+    provide("VERSION", app.value["version"].as_str().unwrap_or(UNKNOWN_VERSION));
+    if let Some(image) = app.value["container"]["docker"]["image"].as_str() {
+        provide("DOCKER_IMAGE", image.trim());
+    }
+    let mut names = Vec::new();
+    for (key, value) in app.value["labels"].as_object().into_iter().flatten() {
+        let parts: Vec<_> = key
+            .split(|it: char| !it.is_ascii_alphanumeric() && it != '_')
+            .filter(|it| !it.is_empty())
+            .collect();
+        let name = parts.join("_").to_ascii_uppercase();
+        if let Some(value) = value.as_str().filter(|value| key.len().max(value.len()) < LABEL_BYTES_MAX) {
+            provide(&format!("LABEL_{name}"), value);
+            names.push(name);
+        }
+    }
+    provide("LABELS", &names.join(" "));
 }

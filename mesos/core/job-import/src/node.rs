@@ -33,6 +33,11 @@ impl<'a> Node<'a> {
 
     /// Returns the elements of a list.
     pub(crate) fn items(&self) -> Result<Vec<Self>, Error> {
+        self.first_items(usize::MAX)
+    }
+
+    /// Returns at most `count` elements of a list.
+    pub(crate) fn first_items(&self, count: usize) -> Result<Vec<Self>, Error> {
         let items = match self.value {
             Value::Null => return Ok(Vec::new()),
             Value::Array(items) => items,
@@ -40,7 +45,7 @@ impl<'a> Node<'a> {
         };
         self.report.open(self.value);
         let node = |(index, item)| Self::new(item, format!("{}[{index}]", self.path), self.report);
-        Ok(items.iter().enumerate().map(node).collect())
+        Ok(items.iter().take(count).enumerate().map(node).collect())
     }
 
     /// Returns the fields of an object with their keys.

@@ -90,13 +90,3 @@ pub(crate) fn copy_image(field: &Node<'_>, file: &mut JobFile) -> Result<(), Err
     file.set("image", name);
     Ok(())
 }
-
-/// Reports a command that uses variables with the `prefix` of the source system.
-pub(crate) fn check_variables(command: &Node<'_>, prefix: &str) {
-    if command.value.to_string().contains(prefix) {
-        command.note(format!("{prefix}* variables are not set; use MESOS_JOB_NAME, or define them in env"));
-    }
-    if command.value.to_string().contains("MESOS_TASK_ID") {
-        command.note("MESOS_TASK_ID is not set; use MESOS_JOB_NAME and MESOS_JOB_INSTANCE");
-    }
-}

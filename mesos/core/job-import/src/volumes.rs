@@ -58,6 +58,11 @@ fn add<'a>(entry: &Node<'a>, has_image: bool, volumes: &mut Vec<Volume<'a>>) -> 
     }
     let host_path = entry.get("hostPath")?.text()?.unwrap_or_default();
     if host_path.starts_with('/') {
+        if has_image {
+            entry.note(
+                "the host path must exist, unless the agent's --host_path_volume_force_creation has it",
+            );
+        }
         volumes.push(Volume { path, source: Source::HostPath { path: host_path }, read_only });
         return Ok(());
     }

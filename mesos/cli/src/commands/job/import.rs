@@ -34,6 +34,15 @@ pub(super) fn import(args: &Import) -> Result<()> {
         }
         print(&import.omitted, "")?;
     }
+    for (origin, error) in &import.rejected {
+        note(&plain(&format!("{origin} was not imported: {error}")));
+    }
+    ensure!(
+        import.rejected.is_empty(),
+        "{} definitions in {} are invalid",
+        import.rejected.len(),
+        args.file.display()
+    );
     ensure!(!import.jobs.is_empty(), "{} has nothing that can become a job", args.file.display());
     Ok(())
 }
@@ -43,6 +52,8 @@ fn write(path: &Path, job: &Job) -> Result<()> {
         .parent()
         .map_or(Ok(()), std::fs::create_dir_all)
         .and_then(|()| std::fs::File::create_new(path))
+        // Its variables may hold passwords.
+        .and_then(|file| mesos_os::set_mode(path, 0o600).map(|()| file))
         .and_then(|mut file| file.write_all(job.toml.as_bytes()));
     written.with_context(|| format!("cannot create {}", path.display()))?;
     if let Err(error) = Spec::parse(&job.toml) {

@@ -78,6 +78,17 @@ pub(super) fn to_cron<'a>(interval: &str, zone: Option<&'a str>) -> Result<Cron<
     Ok(Cron { expression, zone, differs_at_dst: zone.is_some() && counts_hours })
 }
 
+/// Returns the period of an endless interval in seconds, unless it counts months.
+pub(super) fn fixed_period(interval: &str) -> Option<u32> {
+    let ["R", start, period] = interval.trim().split('/').collect::<Vec<_>>()[..] else { return None };
+    match Period::parse(period)? {
+        Period::Seconds(seconds) if start.is_empty() || Start::parse(start).is_some() => {
+            seconds.try_into().ok()
+        }
+        _ => None,
+    }
+}
+
 fn is_zone_name(name: &str) -> bool {
     name.contains('/') && name.chars().all(|it| it.is_ascii_alphanumeric() || "/_+-".contains(it))
 }

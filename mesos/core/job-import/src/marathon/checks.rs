@@ -5,9 +5,11 @@ use serde_json::{Value, json};
 use super::policies::seconds;
 use super::ports::Ports;
 use crate::Error;
-use crate::job_file::{JobFile, duration};
+use crate::job_file::{JobFile, SECONDS_MAX, duration};
 use crate::node::Node;
 
+/// The default of `update.timeout`, which covers placing a task and pulling its image.
+const LAUNCH_SECONDS: u32 = 300;
 const NO_PORT: &str = "its port is not a TCP port of the job; add it to ports";
 
 pub(super) fn convert(app: &Node<'_>, ports: &Ports, file: &mut JobFile) -> Result<(), Error> {
@@ -63,6 +65,11 @@ fn health(check: &Node<'_>, ports: &Ports, file: &mut JobFile) -> Result<(), Err
         let grace_period = seconds(&check.get("gracePeriodSeconds")?, 300, 0)?;
         table["grace_period"] = duration(grace_period).into();
         table["failures"] = failures.into();
+        // Marathon's deployment waits for as long as the check does.
+        let interval =
+            check.value["intervalSeconds"].as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or(60);
+        let start = grace_period.saturating_add(interval.saturating_mul(failures));
+        file.set_in("update", "timeout", duration(start.saturating_add(LAUNCH_SECONDS).min(SECONDS_MAX)));
     }
     file.set(key, table);
     Ok(())

@@ -33,8 +33,7 @@ pub(super) fn restart(app: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
     Ok(())
 }
 
-/// Converts the fractions in `upgradeStrategy` to numbers of instances. Marathon's default of 1 leaves the
-/// job's own default in place, which follows `count` when the job is scaled.
+/// Converts the fractions in `upgradeStrategy`, which both default to 1, to numbers of instances.
 pub(super) fn update(
     app: &Node<'_>,
     count: u32,
@@ -43,18 +42,25 @@ pub(super) fn update(
 ) -> Result<(), Error> {
     let strategy = app.get("upgradeStrategy")?;
     let healthy = strategy.get("minimumHealthCapacity")?;
-    if let Some(fraction) = healthy.number()?.filter(|it| *it != 1.0) {
-        let instances = ((fraction * f64::from(count)).ceil() as u32).min(min_healthy_max);
-        file.set_in("update", "min_healthy", instances);
-        healthy.report(format!("became update.min_healthy = {instances}, which does not scale with count"));
+    let fraction = healthy.number()?.unwrap_or(1.0);
+    let min_healthy = ((fraction * f64::from(count)).ceil() as u32).min(min_healthy_max);
+    if fraction != 1.0 || count > 1 {
+        file.set_in("update", "min_healthy", min_healthy);
+        healthy.report(format!("became update.min_healthy = {min_healthy}, which does not scale with count"));
     }
     let extra = strategy.get("maximumOverCapacity")?;
-    if let Some(fraction) = extra.number()?.filter(|it| *it != 1.0) {
-        let instances = ((fraction * f64::from(count)) as u32).max(1);
-        file.set_in("update", "parallel", instances);
-        extra.report(format!(
-            "became update.parallel = {instances}; without a volume, a new task starts beside the old one"
-        ));
+    let Some(fraction) = extra.number()?.filter(|it| *it != 1.0) else { return Ok(()) };
+    let instances = (fraction * f64::from(count)) as u32;
+    // Marathon adds one instance if it can neither stop nor add any.
+    if instances == 0 && min_healthy < count {
+        file.set_in("update", "stop_first", true);
+        file.set_in("update", "parallel", count - min_healthy);
+        return Ok(());
     }
+    let instances = instances.max(1);
+    file.set_in("update", "parallel", instances);
+    extra.report(format!(
+        "became update.parallel = {instances}; without a volume, a new task starts beside the old one"
+    ));
     Ok(())
 }

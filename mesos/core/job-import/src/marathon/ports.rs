@@ -54,12 +54,14 @@ impl Ports {
             _ => (container.get("portMappings")?, container.get("docker")?.get("portMappings")?),
         };
         let entries = if current.is_present() { &current } else { &older };
-        for (index, entry) in entries.items()?.iter().enumerate() {
+        let items = entries.first_items(PORTS_MAX + 1)?;
+        for (index, entry) in items.iter().enumerate() {
             match network {
                 _ if index == PORTS_MAX => {
-                    entry.report("a job has at most 63 ports, so this and all later ones are omitted")
+                    entry.report("a job has at most 63 ports, so this and all later ones are omitted");
+                    entries.consume();
                 }
-                _ if index > PORTS_MAX => entry.consume(),
+
                 Network::Host => ports.add_definition(entry, &app.get("requirePorts")?)?,
                 _ => ports.add_mapping(entry)?,
             }

@@ -5,7 +5,7 @@ use crate::report::Rules;
 
 const NO_DEPENDENCIES: &str = "jobs have no dependencies; apply them in order";
 const NO_LABELS: &str = "jobs have no labels";
-const NO_CREDENTIALS: &str = "configure registry credentials on the agents";
+const NO_CREDENTIALS: &str = "store the credentials as a secret, and name it in image_credentials";
 const UNUSED_PORTS: &str = "not used: the ports come from another field in this network mode";
 
 pub(crate) const GROUP_RULES: Rules = Rules {
@@ -85,7 +85,7 @@ pub(crate) const APP_RULES: Rules = Rules {
         ("fetch[].extract", "archives are always extracted"),
         ("healthChecks[].delaySeconds", "checks have no initial delay; use health.grace_period"),
         ("killSelection", "scaling down removes the highest indexes"),
-        ("labels", NO_LABELS),
+        ("labels", "jobs have no labels; they remain as the variables MARATHON_APP_LABEL_*"),
         ("networks[]", "a job has one network"),
         ("portDefinitions", UNUSED_PORTS),
         ("portDefinitions[].labels", NO_LABELS),

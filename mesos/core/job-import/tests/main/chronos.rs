@@ -31,11 +31,7 @@ fn exact_intervals_become_cron() {
 fn other_intervals_become_manual_jobs() {
     let schedules = [
         "R5/2024-03-01T00:00:00Z/P1D",
-        "R//PT1H",
-        "R/2024-03-01T00:00:00Z/PT7M",
-        "R/2024-03-01T00:00:00Z/PT90M",
         "R/2024-03-01T00:00:00Z/PT0S",
-        "R/2024-03-01T00:00:00Z/P2D",
         "R/2024-03-31T00:00:00Z/P1M",
         "R/2024-03-01T00:00:00+01:00/P1M",
         "R/2024-02-29T00:00:00Z/P1Y",
@@ -47,6 +43,19 @@ fn other_intervals_become_manual_jobs() {
     for schedule in schedules {
         let job = job(&json!({ "name": "a", "command": "true", "schedule": schedule }));
         assert_eq!(file(&job)["manual"], true, "{schedule}");
+        assert_eq!(fields(&job.omitted), ["schedule"]);
+    }
+}
+
+#[test]
+fn fixed_period_without_a_cron_form_is_kept() {
+    for (schedule, seconds) in
+        [("R//PT1H", 3600), ("R/2024-03-01T00:00:00Z/PT90M", 5400), ("R//P2D", 172_800)]
+    {
+        let job = job(&json!({ "name": "a", "command": "true", "schedule": schedule }));
+        let expected = format!("name = 'a'\nkind = 'scheduled'\ncommand = 'a'\nschedule.every = {seconds}");
+        let every = |text: &str| mesos_jobs::Spec::parse(text).unwrap().schedule.unwrap().every;
+        assert_eq!(every(&job.toml), every(&expected), "{schedule}");
         assert_eq!(fields(&job.omitted), ["schedule"]);
     }
 }

@@ -43,7 +43,65 @@ fn persistent_volume_is_mounted_in_the_image_and_gets_a_role() {
 fn defaults_of_marathon_are_written() {
     check(json!({}), "resources", json!({ "cpus": 1.0, "mem": "128MB" }), &[]);
     check(json!({}), "ports", json!({ "default": 0 }), &[]);
-    check(json!({ "portDefinitions": [] }), "env", json!({ "HOST": "${MESOS_JOB_IP}" }), &[]);
+    let variables = json!({
+        "HOST": "${MESOS_JOB_IP}",
+        "MARATHON_APP_ID": "/web",
+        "MARATHON_APP_LABELS": "",
+        "MARATHON_APP_RESOURCE_CPUS": "1.0",
+        "MARATHON_APP_RESOURCE_DISK": "0.0",
+        "MARATHON_APP_RESOURCE_GPUS": "0",
+        "MARATHON_APP_RESOURCE_MEM": "128.0",
+        "MARATHON_APP_VERSION": "1970-01-01T00:00:00.000Z",
+    });
+    check(json!({ "portDefinitions": [] }), "env", variables, &[]);
+    check(json!({}), "edition", json!(2), &[]);
+}
+
+#[test]
+fn docker_options_become_keys() {
+    for (option, value, key) in [
+        ("user", "999:999", "image_user"),
+        ("workdir", "/srv", "working_dir"),
+        ("stop-signal", "SIGINT", "stop_signal"),
+    ] {
+        let docker = json!({ "image": "a", "parameters": [{ "key": option, "value": value }] });
+        check(json!({ "container": { "type": "DOCKER", "docker": docker } }), key, json!(value), &[]);
+    }
+    let container = json!({ "type": "DOCKER", "docker": { "image": "a" } });
+    check(json!({ "container": container, "user": "ann" }), "image_user", json!(true), &["user"]);
+}
+
+#[test]
+fn slow_start_does_not_fail_an_update() {
+    let health = json!({ "protocol": "MESOS_HTTP", "gracePeriodSeconds": 900, "intervalSeconds": 20, "maxConsecutiveFailures": 3 });
+    check(json!({ "healthChecks": [health] }), "update", json!({ "timeout": "21m" }), &[]);
+}
+
+#[test]
+fn upgrade_without_extra_capacity_stops_first() {
+    let strategy = json!({ "minimumHealthCapacity": 0, "maximumOverCapacity": 0 });
+    let update = json!({ "min_healthy": 0, "parallel": 1, "stop_first": true });
+    check(
+        json!({ "upgradeStrategy": strategy }),
+        "update",
+        update,
+        &["upgradeStrategy.minimumHealthCapacity"],
+    );
+}
+
+#[test]
+fn old_dns_names_are_listed_with_their_replacement() {
+    let job =
+        job(&json!({ "id": "a", "cmd": "a", "env": { "URL": "pg://me:secret@db.marathon.mesos:5432" } }));
+    let header: Vec<_> = job.toml.lines().filter(|line| line.contains("no longer resolves")).collect();
+    assert_eq!(header, ["#   env: the name db.marathon.mesos no longer resolves; use db.jobs.mesos"]);
+}
+
+#[test]
+fn invalid_app_does_not_cost_the_others() {
+    let apps = json!([{ "id": "bad", "cmd": "a", "instances": "many" }, { "id": "good", "cmd": "a" }]);
+    let import = convert(&apps.to_string()).unwrap();
+    assert_eq!((import.jobs[0].origin.as_str(), import.rejected[0].0.as_str()), ("/good", "/bad"));
 }
 
 #[test]
