@@ -18,6 +18,9 @@ use crate::os::Interrupts;
 use crate::os::terminal::Raw;
 use crate::output::note;
 
+/// A short command can exit before its input is attached. The end of its output then arrives within this time.
+const INPUT_ERROR_DELAY: std::time::Duration = std::time::Duration::from_secs(2);
+
 /// Exit status after Ctrl-C, following shell conventions.
 pub(crate) const INTERRUPTED: u8 = 130;
 
@@ -133,7 +136,12 @@ async fn connect(
         let end = tokio::select! {
             end = input.relay() => end?,
             // The agent stopped accepting input.
-            response = &mut response => response.map(|()| InputEnd::Eof)?,
+            response = &mut response => {
+                if response.is_err() {
+                    tokio::time::sleep(INPUT_ERROR_DELAY).await;
+                }
+                response.map(|()| InputEnd::Eof)?
+            }
         };
         match end {
             InputEnd::Detached => Ok(()),
