@@ -90,6 +90,7 @@ RELEASE = [
         "cargo test --release -p mesos-testing --test cluster -- --ignored --nocapture --skip jobs",
     ),
     long_check("stack-etcd", ".ci/stack-etcd"),
+    long_check("stack-programs", ".ci/stack-programs"),
     long_check("job-seeds", "cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"),
     long_check(
         "job-server-seeds",

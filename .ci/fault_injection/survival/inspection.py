@@ -11,7 +11,7 @@ from ..host import parent_of
 from .agent import cgroups_root
 from .cluster import Cluster
 from .exceptions import Promise, promises
-from .kinds import KINDS, Kind, Launcher
+from .kinds import Kind, Launcher
 
 # How long a task may take to keep its promises after the start, and after an event.
 START_SECONDS = 240
@@ -230,10 +230,6 @@ class Subject:
         sandboxes.append(f"{sandboxes[-1]}/containers/*")
         markers = [file for it in sandboxes for file in disk.glob(f"{it}/{self.kind.name}.stopped")]
         return not self._processes() and len(markers) > 0
-
-
-def subjects(cluster: Cluster) -> list[Subject]:
-    return [Subject(kind, cluster) for kind in KINDS]
 
 
 def inspect_all(all_subjects: list[Subject], seconds: float) -> dict[str, str | None]:

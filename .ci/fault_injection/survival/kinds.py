@@ -11,8 +11,10 @@ MEMORY_MB = 64
 FIRST_PORT = 31000
 SECRET = "open sesame"
 EXTERNAL_VOLUME = "photos"
+LOCAL_VOLUMES = f"mesos/volumes/roles/{ROLE}/*"
 HOST_PATH = "/var/lib/host-data"
 CHECK = "echo checked >>$MESOS_SANDBOX/checks"
+EDITION_2 = f"edition = 2\nimage = '{IMAGE}'\nstop_signal = 'USR1'\nenv.STOP_SIGNAL = 'USR1'\n"
 
 
 class Launcher(Enum):
@@ -35,6 +37,7 @@ class Kind:
     storage: str | None = None
     # A command that the task runs once a second, and the output that shows that its feature works.
     fact: tuple[str, str] = ("true", "")
+    is_in_last_release: bool = True
 
     @property
     def port(self) -> int:
@@ -78,7 +81,7 @@ KINDS = [
     Kind(
         "persistent-volume",
         job="volumes = [{ path = 'data', size = 8 }]",
-        storage=f"mesos/volumes/roles/{ROLE}/*",
+        storage=LOCAL_VOLUMES,
     ),
     Kind(
         "built-in-csi-volume",
@@ -103,6 +106,19 @@ KINDS = [
     Kind("standalone", Launcher.STANDALONE),
     Kind("system-job", job="kind = 'system'"),
     Kind("batch-run", job="kind = 'batch'"),
+    Kind(
+        "edition-2",
+        job=f"{EDITION_2}volumes = [{{ path = 'data', size = 8 }}]",
+        storage=LOCAL_VOLUMES,
+        fact=("echo $HOME $OLDPWD", "/ /"),
+        is_in_last_release=False,
+    ),
+    Kind(
+        "edition-2-group",
+        job=f"{EDITION_2}files = [{{ path = '/etc/greeting', template = 'hello' }}]",
+        fact=("echo $HOME $OLDPWD $(cat /etc/greeting)", "/ / hello"),
+        is_in_last_release=False,
+    ),
 ]
 
 
@@ -110,5 +126,5 @@ def kind_named(name: str) -> Kind:
     return next(kind for kind in KINDS if kind.name == name)
 
 
-def launched_by(launcher: Launcher) -> list[Kind]:
-    return [kind for kind in KINDS if kind.launcher is launcher]
+def launched_by(launcher: Launcher, kinds: list[Kind]) -> list[Kind]:
+    return [kind for kind in kinds if kind.launcher is launcher]

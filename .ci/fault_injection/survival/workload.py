@@ -6,7 +6,7 @@ from typing import Any
 
 from ..waiting import wait_until
 from .cluster import Cluster
-from .kinds import CHECK, MEMORY_MB, ROLE, SECRET, Kind, Launcher, kind_named, launched_by
+from .kinds import CHECK, LOCAL_VOLUMES, MEMORY_MB, ROLE, SECRET, Kind, Launcher, kind_named, launched_by
 
 CPUS = 0.5
 CSI_VOLUMES = {"built-in": "local", "provided": "plugin"}
@@ -68,36 +68,42 @@ def task_info(kind: Kind) -> dict[str, Any]:
     return task
 
 
-def start(cluster: Cluster) -> None:
+def start(cluster: Cluster, kinds: list[Kind]) -> None:
     for name, profile in CSI_VOLUMES.items():
         cluster.run(f"mesos volumes create {name} --size 8MB --role {ROLE} --profile {profile}")
     if cluster.is_secure:
         cluster.run(f"printf %s '{SECRET}' | mesos secrets set password --role {ROLE}")
 
-    tasks = [task_info(kind) for kind in launched_by(Launcher.FRAMEWORK)]
+    tasks = [task_info(kind) for kind in launched_by(Launcher.FRAMEWORK, kinds)]
     cluster.workstation.write("/var/lib/tasks.json", json.dumps(tasks))
     cluster.scheduler.launch()
     # The framework launches on its first offer, so the job server must not hold a part of the agent.
     wait_until("the framework has launched its tasks", 90, lambda: "docker" in cluster.run("mesos tasks"))
 
-    for kind in launched_by(Launcher.JOB):
+    for kind in launched_by(Launcher.JOB, kinds):
         cluster.workstation.write(f"/var/lib/{kind.name}.toml", job_file(kind, cluster.is_secure))
         cluster.run(f"mesos job apply /var/lib/{kind.name}.toml --detach")
-    for kind in launched_by(Launcher.STANDALONE):
+    for kind in launched_by(Launcher.STANDALONE, kinds):
         options = f"--id {kind.name} --user nobody --resources 'cpus:{CPUS};mem:{MEMORY_MB}'"
         cluster.run(f"mesos containers launch {options} -- {shlex.join(kind.arguments())}")
 
 
-def stop(cluster: Cluster) -> None:
-    for kind in launched_by(Launcher.JOB):
+def stop(cluster: Cluster, kinds: list[Kind]) -> None:
+    for kind in launched_by(Launcher.JOB, kinds):
         cluster.run(f"mesos job stop {kind.name} --detach")
-    for kind in launched_by(Launcher.FRAMEWORK):
+    for kind in launched_by(Launcher.FRAMEWORK, kinds):
         cluster.run(f"mesos tasks kill {kind.name}")
-    for kind in launched_by(Launcher.STANDALONE):
+    for kind in launched_by(Launcher.STANDALONE, kinds):
         cluster.run(f"mesos containers kill {kind.name} --signal TERM && mesos containers wait {kind.name}")
     wait_until("the master has no active task", 90, lambda: not cluster.task_states())
 
 
-def destroy_volumes(cluster: Cluster) -> None:
-    for name in [*CSI_VOLUMES, "persistent-volume.0.data"]:
+def purge(cluster: Cluster, kinds: list[Kind]) -> None:
+    for kind in kinds:
+        cluster.run(f"mesos job stop {kind.name} --purge")
+
+
+def destroy_volumes(cluster: Cluster, kinds: list[Kind]) -> None:
+    local = [f"{kind.name}.0.data" for kind in kinds if kind.storage == LOCAL_VOLUMES]
+    for name in [*CSI_VOLUMES, *local]:
         cluster.run_until_success(f"mesos volumes destroy {name}")

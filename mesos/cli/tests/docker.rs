@@ -4,6 +4,7 @@ mod cdi;
 mod configuration;
 mod engine;
 mod failures;
+mod oracle;
 
 use serde_json::{Value, json};
 
