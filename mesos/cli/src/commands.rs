@@ -22,6 +22,7 @@ mod manual;
 mod module;
 mod operations;
 mod ps;
+mod pull_progress;
 mod quota;
 mod run;
 mod secrets;
@@ -35,6 +36,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 pub(crate) use execute::{ExecuteFlags, execute};
+pub(crate) use local::images::Support as ImageSupport;
 pub(crate) use local::{LocalFlags, local};
 
 use crate::args::operations::{

@@ -57,8 +57,9 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
         "local" => {
             // Dropped last, after the runtime, so that nothing writes to the directory during its removal.
             let mut directory = None;
-            Some(with_flags("mesos local", LOCAL, rest, LocalFlags::configure, |flags| {
-                local(flags, &mut directory)
+            Some(with_flags("mesos local", LOCAL, rest, LocalFlags::configure, |flags: LocalFlags| {
+                let images = flags.prepare_images();
+                local(flags, images, &mut directory)
             }))
         }
         "execute" => {
@@ -182,12 +183,14 @@ where
         }
         Ok(Parsed::Flags { flags, warnings }) => {
             warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
+            // What `run` does before it returns its future happens on the only thread.
+            let future = run(flags);
             if let Err(error) = crate::HEAP.purge_in_background() {
                 note(&format!(
                     "warning: failed to start the thread that returns free memory to the OS: {error}"
                 ));
             }
-            match crate::runtime().and_then(|runtime| runtime.block_on(run(flags))) {
+            match crate::runtime().and_then(|runtime| runtime.block_on(future)) {
                 Ok(code) => code,
                 Err(error) => output::failure(&error),
             }

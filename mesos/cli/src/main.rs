@@ -27,6 +27,8 @@ mod work_dir;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use commands::ImageSupport;
+
 /// Maximum time to wait for blocking tasks when the runtime shuts down.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -46,6 +48,15 @@ fn run(arguments: Vec<String>) -> ExitCode {
         return code;
     }
     let parsed = args::Args::read(arguments);
+    if let args::Command::Run(args::Run { image: Some(_), master: None, .. }) = &parsed.command {
+        match os::images::prepare() {
+            Ok(ImageSupport::Available { .. }) => {}
+            Ok(ImageSupport::Unavailable(reason)) => {
+                return output::failure(&anyhow::anyhow!("cannot run an image: {reason}"));
+            }
+            Err(error) => return output::failure(&error),
+        }
+    }
     let mut directory = None;
     match runtime().and_then(|runtime| {
         let code = runtime.block_on(commands::perform(parsed.command, &mut directory));

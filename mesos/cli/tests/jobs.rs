@@ -4,6 +4,7 @@ mod commands;
 mod failover;
 mod getting_started;
 mod groups;
+mod images;
 mod protection;
 mod recovery;
 mod restarts;

@@ -200,7 +200,13 @@ async fn agent(options: &Options, master: SocketAddr, number: usize) -> Result<(
     let count = PORTS_PER_AGENT.min((PORTS_END - PORTS_BEGIN) / options.agents);
     let begin = PORTS_BEGIN + (number - 1) * count;
     let ports = format!("ports:[{begin}-{}]", begin + count - 1);
+    let mut docker_store_dir = options.agent.docker_store_dir.clone();
+    // Agents cannot share a store.
+    if number > 1 {
+        docker_store_dir.as_mut_os_string().push(format!("-{number}"));
+    }
     let flags = AgentFlags {
+        docker_store_dir,
         master: master.into(),
         runtime_dir: work_dir.join("run"),
         resources: options.agent_resources.clone().or(Some(ports)),

@@ -24,6 +24,7 @@ Exit status: 0 on success, 1 on failure, 2 on a usage error, 141 if the output p
 pub(super) const RUN: &str = "Examples:
   mesos run 'seq 3 | sort -r'                          run a shell command on a temporary cluster
   mesos run -- ls -l '/my dir'                         run a program without a shell
+  mesos run --image alpine -- cat /etc/os-release      run a program in an image
   mesos run --master 10.0.0.1:5050 'hostname'          run on an existing cluster
   mesos run --resources 'cpus:2;mem:512' --env N=4 'make -j$N'
   mesos run --uri https://example.com/data.tar.gz 'ls data'

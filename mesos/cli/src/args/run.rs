@@ -5,6 +5,7 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use clap::Args;
+use clap::builder::ArgPredicate;
 use mesos_resources::Resources;
 use stout::duration;
 
@@ -26,16 +27,20 @@ pub(crate) struct Run {
     /// Name of the task
     #[arg(long, default_value = "run", value_parser = Name::new())]
     pub(crate) name: String,
-    /// Resources to request for the task, as NAME:VALUE pairs separated by semicolons (mem and disk in MB)
-    #[arg(long, default_value = "cpus:0.1;mem:32", value_name = "RESOURCES", value_parser = resources)]
+    /// Resources to request for the task, as NAME:VALUE pairs separated by semicolons (mem and disk in MB).
+    /// With --image, mem defaults to 512
+    #[arg(long, default_value = "cpus:0.1;mem:32", default_value_if("image", ArgPredicate::IsPresent, "cpus:0.1;mem:512"), value_name = "RESOURCES", value_parser = resources)]
     pub(crate) resources: Resources,
+    /// Docker or OCI image to run, as Docker would: PROGRAM follows its entrypoint, and defaults to its command
+    #[arg(long, value_name = "NAME", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub(crate) image: Option<String>,
     /// Environment variable to set for the command; can be repeated
     #[arg(long = "env", value_name = "NAME=VALUE", value_parser = variable)]
     pub(crate) environment: Vec<(String, String)>,
     /// URI to fetch into the sandbox before the command runs; can be repeated
     #[arg(long = "uri", value_name = "URI")]
     pub(crate) uris: Vec<String>,
-    /// User to run the command as. Defaults to the user in the configuration file, or the current user
+    /// User to run the command as. Defaults to the user in the configuration file, or the image's, or the current user
     #[arg(long)]
     pub(crate) user: Option<String>,
     /// Role to request resources for. Defaults to the role of the volumes, or else to the one in the
@@ -58,7 +63,7 @@ pub(crate) struct Run {
     #[arg(long, short)]
     pub(crate) quiet: bool,
     /// Shell command to run, quoted as a single argument
-    #[arg(required_unless_present = "program", value_name = "COMMAND")]
+    #[arg(required_unless_present_any = ["program", "image"], value_name = "COMMAND")]
     pub(crate) command: Vec<String>,
     /// Program and arguments to run without a shell
     #[arg(last = true, value_name = "PROGRAM")]

@@ -1,6 +1,7 @@
 //! `mesos local`, and the embedded cluster of `mesos run`.
 
 mod announcement;
+pub(super) mod images;
 
 use std::io::{self, IsTerminal as _};
 use std::net::IpAddr;
@@ -55,6 +56,10 @@ stout::flags! {
             /// root, iptables and the standard CNI plugins.
             bridge_network: Option<Bridge>,
 
+            /// Image providers. By default, containers can have Docker and OCI images, which for a user without root
+            /// needs user namespaces. An empty value turns that off.
+            image_providers: Option<String>,
+
             /// Print the master and agent addresses as one line of JSON.
             json: bool,
         }
@@ -81,6 +86,7 @@ impl LocalFlags {
 /// to until the runtime has shut down.
 pub(crate) async fn local(
     mut flags: LocalFlags,
+    images: anyhow::Result<Option<images::Support>>,
     directory: &mut Option<Temporary>,
 ) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
@@ -105,17 +111,14 @@ pub(crate) async fn local(
     options.master = from_environment("mesos master", &[], ignored)?;
     options.agent = AgentFlags {
         registration_backoff_factor: options.agent.registration_backoff_factor,
-        ..from_environment(
-            "mesos agent",
-            &["--master=local:5050", "--work_dir=local"],
-            mesos_agent::IGNORED_FLAGS.iter().copied(),
-        )?
+        ..agent_flags_from_environment()?
     };
     if std::env::var_os("MESOS_ISOLATION").is_none() {
         options.agent.isolation = AgentFlags::ISOLATION_WITHOUT_LIMITS.to_owned();
     }
     options.agent.local_volumes |= flags.local_volumes;
     options.agent.bridge_network = flags.bridge_network;
+    images::enable_for_local(&mut options, &flags, images?)?;
     let job_flags = job_server_flags(&options);
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
         Err(StartError::Stopped) => return Ok(ExitCode::SUCCESS),
@@ -144,6 +147,14 @@ pub(super) async fn end(cluster: &Cluster, interrupts: &mut Interrupts) {
         () = cluster.shutdown() => {}
         () = interrupts.next() => cluster.kill().await,
     }
+}
+
+fn agent_flags_from_environment() -> anyhow::Result<AgentFlags> {
+    from_environment(
+        "mesos agent",
+        &["--master=local:5050", "--work_dir=local"],
+        mesos_agent::IGNORED_FLAGS.iter().copied(),
+    )
 }
 
 /// Parses a daemon's flags from the environment and the `given` arguments.
@@ -186,6 +197,7 @@ fn job_server_flags(Options { master, work_dir, .. }: &Options) -> Result<mesos_
         work_dir: work_dir.join("jobs"),
         access: master.access.clone(),
         credentials: master.credentials.clone(),
+        default_user: crate::os::images::user_outside().map(str::to_owned),
         ..Default::default()
     })
 }

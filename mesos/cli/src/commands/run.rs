@@ -25,6 +25,7 @@ use volumes::Volumes;
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
 use super::launcher::waits::Waits;
 use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown};
+use super::pull_progress;
 use super::status::{describe, exit_status, is_command_exit, is_last};
 use crate::address::Address;
 use crate::api::Api;
@@ -53,7 +54,10 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
     if let Some(master) = &args.master {
         return follow(&args, master, task, deadline, &mut interrupts).await.status;
     }
-    let options = super::local::embedded(directory)?;
+    let mut options = super::local::embedded(directory)?;
+    // It keeps other commands out of the image cache until the cluster has stopped.
+    let _cache_lock =
+        args.image.as_ref().map(|_| super::local::images::enable_for_run(&mut options)).transpose()?;
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
         Err(StartError::Stopped) => return Ok(ExitCode::from(INTERRUPTED)),
         started => started.context("cannot start a cluster")?,
@@ -150,6 +154,7 @@ async fn follow(
         waits,
         deadline,
         own_cluster: args.master.is_none(),
+        has_image: args.image.is_some(),
         timeout: args.timeout,
         grace_period: args.grace_period,
         api,
@@ -185,6 +190,7 @@ struct Follower {
     deadline: KillDeadline,
     /// Whether the cluster was started for this command.
     own_cluster: bool,
+    has_image: bool,
     timeout: Duration,
     grace_period: Duration,
     master: Address,
@@ -220,6 +226,8 @@ impl Follower {
         let mut volume_waits = std::pin::pin!(stream::iter(volumes).flat_map(Volumes::waits));
         let subscribed_by = tokio::time::Instant::now() + self.timeout;
         loop {
+            let may_pull = self.has_image && self.output.is_none() && !self.progress.is_quiet();
+            let pulling = self.agent.as_ref().filter(|_| may_pull).map(|agent| agent.value.clone());
             tokio::select! {
                 () = interrupts.next() => {
                     if self.end.is_some() || self.agent.is_none() {
@@ -250,6 +258,7 @@ impl Follower {
                     self.waits.volume_in_use();
                     self.progress.waiting(text);
                 }
+                text = pull_progress::next(&self.api, pulling.as_deref()) => self.progress.info_once(text),
                 item = events.recv() => match item {
                     Some(item) => if let Some(code) = self.handle_event(item)? {
                         return Ok(code);

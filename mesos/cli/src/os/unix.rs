@@ -2,6 +2,7 @@
 
 mod abandoned;
 mod csi_plugin;
+pub(crate) mod images;
 pub(crate) mod inspection;
 mod interrupt;
 pub(crate) mod terminal;

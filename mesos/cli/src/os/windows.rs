@@ -1,5 +1,6 @@
 //! Windows. The items are documented in `unix.rs` and its modules.
 
+pub(crate) mod images;
 pub(crate) mod inspection;
 mod installer;
 

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, bail, ensure};
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{JobState, Status, Summary};
+use mesos_jobs::view::{InstanceState, InstanceStatus, JobState, Status, Summary};
 use mesos_jobs::{Rollout, RolloutState, RunState};
 use serde_json::{Value, json};
 
@@ -14,10 +14,12 @@ use super::file::JobFile;
 use super::status::headline;
 use crate::api::Api;
 use crate::args::job::{File, Named, Server, Waited};
-use crate::commands::agent_name;
+use crate::commands::{agent_name, pull_progress};
 use crate::output::{line, note, plain};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+const PULL_QUERY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A change to an existing job.
 pub(super) enum Action {
@@ -187,11 +189,24 @@ impl Submission<'_> {
         if self.server.json { line(&json.to_string()) } else { line(text) }
     }
 
+    /// Describes the pulls on the agent of the first instance that has not started.
+    async fn pull_progress(&self, status: &Status) -> Option<String> {
+        status.spec.images().next()?;
+        let is_starting =
+            |row: &&InstanceStatus| matches!(row.state, InstanceState::Staging | InstanceState::Starting);
+        let agent = status.instances.iter().filter(is_starting).find_map(|row| row.agent_id.as_ref())?;
+        let master =
+            tokio::time::timeout(PULL_QUERY_INTERVAL, Api::master(&self.server.master)).await.ok()?.ok()?;
+        Some(format!("  {}", pull_progress::describe(&master, agent).await?))
+    }
+
     /// Prints the progress until the rollout ends. It outlasts a failover of the server or the master.
     async fn wait(&self, client: &Client, rollout: u64) -> Result<Status> {
         let mut printed = Vec::new();
         let waiting_since = Instant::now();
         let mut last_contact = waiting_since;
+        let mut last_pull_query = waiting_since;
+        let mut pull = None;
         loop {
             let began = Instant::now();
             match client.status(self.job).await {
@@ -202,7 +217,12 @@ impl Submission<'_> {
                     return Ok(status);
                 }
                 Ok(status) if status.summary.rollout.state.is_active() => {
-                    let lines = progress(&status);
+                    let mut lines = progress(&status);
+                    if last_pull_query.elapsed() >= PULL_QUERY_INTERVAL {
+                        pull = self.pull_progress(&status).await;
+                        last_pull_query = Instant::now();
+                    }
+                    lines.extend(pull.clone());
                     for text in lines.iter().filter(|text| !printed.contains(*text)) {
                         note(text);
                     }
