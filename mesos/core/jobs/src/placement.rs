@@ -140,14 +140,13 @@ impl Job {
                 ..Request::new(spec, key.index)
             };
             // What it needs beyond its own room must not come from the quota that other instances await.
-            let is_vacant = instance.is_some_and(|instance| !instance.has_running_task());
-            let owned = room
-                .as_ref()
-                .filter(|room| is_vacant && room.claims_quota(step.now))
-                .map(|room| room.amounts);
+            // A task that is still stopping has not freed its part.
+            let is_vacant = instance.is_some_and(|instance| instance.tasks.is_empty());
+            let claim = room.as_ref().filter(|room| is_vacant && room.claims_quota(step.now));
+            let owned = claim.map(|room| room.amounts).unwrap_or_default();
             let may_start = placement.awaited.is_empty()
-                || owned.is_some_and(|owned| owned.covers(Amounts::of_spec(spec)))
-                || placement.quota_obstacle(spec, owned.unwrap_or_default()).is_none();
+                || claim.is_some_and(|room| room.has_quota_for(spec))
+                || placement.quota_obstacle(spec, owned).is_none();
             let target = if may_start { self.target(key, spec, since, placement, step) } else { None };
             if let Some(Target::AnyExcept(stale)) = &target {
                 for position in stale {

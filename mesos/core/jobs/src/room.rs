@@ -33,6 +33,9 @@ pub(crate) struct Room {
     /// Since when this leader has seen it without a task.
     #[serde(skip)]
     vacant_since: Option<Time>,
+    /// The part that its last task has freed of the quotas, if no check of them has preceded that task's stop.
+    #[serde(skip)]
+    freed_quota: Option<Amounts>,
 }
 
 /// The part of a room that may be in an offer.
@@ -46,12 +49,34 @@ pub(crate) struct HeldRoom {
 impl Room {
     pub(crate) fn of_task(task: &Task) -> Self {
         let ports = task.ports.values().copied().collect();
-        Self { agent: task.agent.clone(), amounts: Amounts::of_task(task), ports, vacant_since: None }
+        Self {
+            agent: task.agent.clone(),
+            amounts: Amounts::of_task(task),
+            ports,
+            vacant_since: None,
+            freed_quota: None,
+        }
     }
 
     pub(crate) fn of_spec(spec: &Spec, agent: &str) -> Self {
         let ports = spec.ports.values().map(|port| port.host).filter(|number| *number != 0).collect();
-        Self { agent: agent.to_owned(), amounts: Amounts::of_spec(spec), ports, vacant_since: None }
+        Self {
+            agent: agent.to_owned(),
+            amounts: Amounts::of_spec(spec),
+            ports,
+            vacant_since: None,
+            freed_quota: None,
+        }
+    }
+
+    /// Returns the room of a task that is stopped because it does not work.
+    pub(crate) fn of_broken_task(task: &Task) -> Self {
+        Self { freed_quota: Some(Amounts::of_task(task)), ..Self::of_task(task) }
+    }
+
+    /// Returns whether its instance can start without taking quota that another awaits.
+    pub(crate) fn has_quota_for(&self, spec: &Spec) -> bool {
+        self.freed_quota.unwrap_or(self.amounts).covers(Amounts::of_spec(spec))
     }
 
     fn without(&self, task: &Task) -> Self {

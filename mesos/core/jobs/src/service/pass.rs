@@ -265,7 +265,7 @@ impl Pass {
             return;
         }
         let broken = instance.running_tasks().find(|task| !self.works(task) && !task.is_evicted);
-        if let Some(room) = broken.map(Room::of_task) {
+        if let Some(room) = broken.map(Room::of_broken_task) {
             instance.keep_room(room);
         }
         instance.stop(|task| !self.works(task), step);

@@ -428,6 +428,13 @@ fn rules_hold_for_10_seeds() {
 }
 
 #[test]
+fn rules_hold_for_seeds_that_found_faults() {
+    for seed in [2821, 3824, 4463] {
+        sweep(seed..seed + 1, combine);
+    }
+}
+
+#[test]
 #[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
 fn rules_hold_for_10_000_seeds() {
     std::thread::scope(|scope| {
