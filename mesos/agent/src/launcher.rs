@@ -30,7 +30,7 @@ impl Launcher {
         operator: Option<Subject>,
     ) -> Self {
         let framework = owner.map(|(framework, _)| framework.info.clone());
-        let of_framework = || Subject::maybe_named(framework.as_ref().and_then(|it| it.principal.clone()));
+        let of_framework = || framework.as_ref().map(|it| Subject::of_framework(it)).unwrap_or_default();
         let role = owner.and_then(|(_, executor)| {
             executor.allocated().iter().find_map(|resource| resource.allocation_role().map(str::to_owned))
         });
@@ -77,7 +77,7 @@ impl Launcher {
     /// Without authentication, an executor's requests have no principal.
     fn subject_or_framework(&self) -> Subject {
         match self.framework.as_ref().filter(|_| self.subject.principal.is_none()) {
-            Some(framework) => Subject::maybe_named(framework.principal.clone()),
+            Some(framework) => Subject::of_framework(framework),
             None => self.subject.clone(),
         }
     }
@@ -88,6 +88,11 @@ impl Launcher {
         if let Some(user) = &config.user
             && let Some(owner) = os::owner_for(user)
         {
+            // The image can give a name any ID, such as that of another team.
+            let is_name = user.split(':').any(|part| part.parse::<u32>().is_err());
+            if is_name && (setup.flags.access.is_secure() || !policy.0("root")) {
+                return Err(format!("user '{user}' does not exist on the agent"));
+            }
             if !policy.0(owner) {
                 return Err(format!(
                     "user '{user}' does not exist, and run_tasks does not allow '{owner}' to own its container"

@@ -22,6 +22,14 @@ pub(crate) fn convert(
             "the image now runs as under Docker: as its USER unless user is set, in / unless it sets a directory, and \
              without an entrypoint its arguments replace its whole command",
         );
+        let volumes = container.value["volumes"].as_array().into_iter().flatten();
+        if file.has("uris")
+            || volumes.filter_map(|it| it["containerPath"].as_str()).any(|it| !it.starts_with('/'))
+        {
+            engine.note(
+                "set working_dir = \".\" if the image has no directory and the program uses relative paths",
+            );
+        }
         return Ok(());
     }
     for parameter in parameters.items()? {
@@ -67,6 +75,6 @@ fn option(parameter: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
 fn is_signal(text: &str) -> bool {
     let name = text.to_ascii_uppercase();
     let names = ["HUP", "INT", "QUIT", "KILL", "USR1", "USR2", "TERM", "WINCH", "PWR"];
-    names.contains(&name.trim_start_matches("SIG"))
+    names.contains(&name.strip_prefix("SIG").unwrap_or(&name))
         || name.parse().is_ok_and(|number: u8| (1..=31).contains(&number))
 }

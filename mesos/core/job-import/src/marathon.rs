@@ -164,7 +164,7 @@ fn provide_app_variables(
     if let Some(image) = app.value["container"]["docker"]["image"].as_str() {
         provide("DOCKER_IMAGE", image.trim());
     }
-    let mut names = Vec::new();
+    let mut names = std::collections::BTreeSet::new();
     for (key, value) in app.value["labels"].as_object().into_iter().flatten() {
         let parts: Vec<_> = key
             .split(|it: char| !it.is_ascii_alphanumeric() && it != '_')
@@ -173,8 +173,8 @@ fn provide_app_variables(
         let name = parts.join("_").to_ascii_uppercase();
         if let Some(value) = value.as_str().filter(|value| key.len().max(value.len()) < LABEL_BYTES_MAX) {
             provide(&format!("LABEL_{name}"), value);
-            names.push(name);
+            names.insert(name);
         }
     }
-    provide("LABELS", &names.join(" "));
+    provide("LABELS", &Vec::from_iter(names).join(" "));
 }

@@ -205,7 +205,9 @@ impl Inventory {
         for agent in directory.agents {
             let id = agent.agent_id.value.clone();
             if agent.state() == State::Registered {
-                let is_known = agent.feature_source() != FeatureSource::None;
+                // It may return with another release.
+                let is_down = self.agents.get(&id).is_some_and(|known| known.is_disconnected);
+                let is_known = agent.feature_source() != FeatureSource::None && !is_down;
                 features.insert(id.clone(), is_known.then(|| Feature::parse_all(&agent.features)));
             }
             if !self.agents.contains_key(&id) {
@@ -219,13 +221,15 @@ impl Inventory {
     /// Returns whether the features are recent enough for an instance that has been pending since then. An agent may
     /// have been downgraded, and would ignore task options without an error.
     pub(crate) fn knows_features(&self, spec: &Spec, pending_since: Time, now: Time) -> bool {
-        !spec.needs_task_options() || self.is_current(pending_since, now)
+        !(spec.needs_task_options() || spec.has_oci_images()) || self.is_current(pending_since, now)
     }
 
     pub(crate) fn check_features(&self, agent: &str, required: &BTreeSet<Feature>) -> Result<(), Misfit> {
         let Some(all) = self.features.as_ref().filter(|_| !required.is_empty() && !self.is_unsupported())
         else {
-            return Ok(());
+            // An older agent would run the image as root, without an error.
+            let is_unsafe = required.contains(&Feature::OciProcess);
+            return if is_unsafe { Err(Misfit::Feature(Feature::OciProcess)) } else { Ok(()) };
         };
         match all.get(agent) {
             Some(Some(features)) => {
@@ -233,7 +237,9 @@ impl Inventory {
             }
             // The lack of any other feature fails the launch.
             Some(None)
-                if ![Feature::TaskOptions, Feature::OciProcess].iter().any(|it| required.contains(it)) =>
+                if ![Feature::TaskOptions, Feature::TaskOptions2, Feature::OciProcess]
+                    .iter()
+                    .any(|it| required.contains(it)) =>
             {
                 Ok(())
             }

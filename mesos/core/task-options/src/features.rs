@@ -59,7 +59,7 @@ impl Feature {
                 "support for the newer keys of files and sidecars, and for newer templates (release 0.1.3)"
             }
             Self::Images => "image support (--image_providers=docker)",
-            Self::OciProcess => "support for images under edition 2 (release 0.1.3)",
+            Self::OciProcess => "support for images under edition 2 (release 0.1.3, also on the masters)",
             Self::Mounts => "support for mounts (--isolation=filesystem/linux)",
             Self::BridgeNetwork => "support for private networks (--bridge_network)",
         }

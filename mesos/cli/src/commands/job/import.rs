@@ -39,7 +39,7 @@ pub(super) fn import(args: &Import) -> Result<()> {
     }
     ensure!(
         import.rejected.is_empty(),
-        "{} definitions in {} are invalid",
+        "{} of the definitions in {} cannot be converted",
         import.rejected.len(),
         args.file.display()
     );

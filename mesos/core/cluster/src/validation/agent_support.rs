@@ -1,5 +1,6 @@
 //! Rejection of fields that an older agent would silently ignore.
 
+use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::{ContainerInfo, TaskInfo};
 use stout::Version;
 
@@ -24,6 +25,14 @@ pub(crate) fn task(task: &TaskInfo, agent: &Agent) -> ValidationResult {
             agent.id
         ));
     }
+    let has_feature = |name: &str| agent.announcement.iter().flat_map(|it| &it.features).any(|it| it == name);
+    let has_image = task.container.iter().flat_map(|it| &it.mesos).any(|it| it.image.is_some());
+    if has_image
+        && task.command.as_ref().and_then(ProcessOptions::of).is_some()
+        && !has_feature("oci_process")
+    {
+        return Err(format!("Agent {} lacks the feature 'oci_process' that this image needs", agent.id));
+    }
     if task.max_completion_time.is_some() {
         require(agent, "max_completion_time", 6)?;
     }
@@ -47,6 +56,21 @@ fn container(container: &ContainerInfo, agent: &Agent) -> ValidationResult {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn process_options_need_an_agent_that_announces_them() {
+        let mut info: TaskInfo = mesos_api::json::from_str(
+            r#"{"name": "t", "task_id": {"value": "t"}, "agent_id": {"value": "a"},
+                "container": {"type": "MESOS", "mesos": {"image": {"type": "DOCKER"}}}}"#,
+        )
+        .unwrap();
+        ProcessOptions::default().add_to(info.command.get_or_insert_default());
+        let mut agent = crate::testing::agent("a");
+        assert!(task(&info, &agent).unwrap_err().contains("oci_process"));
+        let features = vec!["oci_process".to_owned()];
+        agent.announcement = Some(crate::Announcement { features, ..Default::default() }.into());
+        assert_eq!(task(&info, &agent), Ok(()));
+    }
 
     #[test]
     fn field_is_rejected_by_name_for_an_agent_before_its_version() {

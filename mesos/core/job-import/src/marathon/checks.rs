@@ -59,18 +59,18 @@ fn health(check: &Node<'_>, ports: &Ports, file: &mut JobFile) -> Result<(), Err
     };
     table["interval"] = period(check, "intervalSeconds", 60)?;
     table["timeout"] = period(check, "timeoutSeconds", 20)?;
+    let grace_period = seconds(&check.get("gracePeriodSeconds")?, 300, 0)?;
     if failures == 0 {
         failures_field.report("became a readiness check, which also never kills the task");
     } else {
-        let grace_period = seconds(&check.get("gracePeriodSeconds")?, 300, 0)?;
         table["grace_period"] = duration(grace_period).into();
         table["failures"] = failures.into();
-        // Marathon's deployment waits for as long as the check does.
-        let interval =
-            check.value["intervalSeconds"].as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or(60);
-        let start = grace_period.saturating_add(interval.saturating_mul(failures));
-        file.set_in("update", "timeout", duration(start.saturating_add(LAUNCH_SECONDS).min(SECONDS_MAX)));
     }
+    // Marathon's deployment waits for as long as the check does.
+    let interval =
+        check.value["intervalSeconds"].as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or(60);
+    let start = grace_period.saturating_add(interval.saturating_mul(failures));
+    file.set_in("update", "timeout", duration(start.saturating_add(LAUNCH_SECONDS).min(SECONDS_MAX)));
     file.set(key, table);
     Ok(())
 }

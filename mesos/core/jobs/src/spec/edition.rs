@@ -149,7 +149,7 @@ impl Spec {
             (has_arguments, "entrypoint_args replace the whole command of an image without an entrypoint"),
             (
                 self.is_stateful(),
-                "an empty volume gets the image's files, and existing files keep their owner",
+                "an empty volume gets the image's files, and existing files keep their owner: set user = \"root\" if root has written them",
             ),
             (
                 self.members().next().is_some(),

@@ -107,3 +107,12 @@ fn bad_keys_of_edition_2_are_refused() {
         assert!(error.to_string().contains(expected), "{lines}: {error}");
     }
 }
+
+#[test]
+fn image_waits_under_a_master_that_lists_no_features() {
+    let mut harness = Harness::new(&["a"]);
+    harness.cluster.lacks_directory = true;
+    harness.apply("edition = 2; image = 'a'").run(20);
+    assert_eq!(harness.launches().len(), 0);
+    assert!(harness.reason().contains("edition 2"), "{}", harness.reason());
+}
