@@ -1,5 +1,6 @@
 //! The subnet of the agent's own container network.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr};
 use std::str::FromStr;
@@ -35,6 +36,15 @@ impl Bridge {
     fn mask(self) -> u32 {
         u32::MAX << (32 - self.prefix_length)
     }
+}
+
+/// The port mappings of the bridge that an agent cannot restore.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct BrokenMappings {
+    /// Their ports on the host.
+    pub host_ports: BTreeSet<u16>,
+    /// Why they do not work.
+    pub reason: String,
 }
 
 /// Why a text is not a [`Bridge`].

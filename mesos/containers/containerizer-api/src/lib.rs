@@ -24,7 +24,7 @@ mod window_size;
 pub use attachment::{
     AttachError, Attachment, Connecting, Connection, ContainerInput, ContainerOutput, Output, Switchboard,
 };
-pub use bridge::{Bridge, BridgeError};
+pub use bridge::{Bridge, BridgeError, BrokenMappings};
 pub use config::{ContainerClass, ContainerConfig, Helper, UserPolicy, Volume};
 pub use containerizer::{ContainerSummary, Containerizer, FrozenContainer};
 pub use csi_volumes::{CsiVolumes, CsiVolumesHandle};

@@ -12,7 +12,7 @@ use std::time::Duration;
 use mesos_api::v1;
 use mesos_modules::Extension;
 pub use names::IMAGES_AUTO;
-pub use options::{IsolationOptions, PortRange};
+pub use options::{BridgeHost, IsolationOptions, PortRange};
 use stout::error::chain;
 
 use crate::cgroup_view::Views;
@@ -327,6 +327,16 @@ impl Isolation {
                 );
             }
         }
+    }
+
+    /// Returns whether [`repair`](Self::repair) has any work.
+    pub(crate) fn needs_repairs(&self) -> bool {
+        self.0.names.contains(&"network/cni")
+    }
+
+    /// Restores what changes on the host have taken from running containers.
+    pub(crate) fn repair(&self, runtime: &RuntimeDir) {
+        self.0.isolators.iter().for_each(|(_, isolator)| isolator.repair(runtime));
     }
 
     /// Retries failed cleanups.

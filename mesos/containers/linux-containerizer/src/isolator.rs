@@ -183,6 +183,10 @@ pub(crate) trait Isolator: Send + Sync {
         Ok(())
     }
 
+    /// Restores what changes on the host have taken from running containers. Called after recovery and then every
+    /// second, concurrently with all other methods.
+    fn repair(&self, _runtime: &RuntimeDir) {}
+
     /// Registers this isolator's metrics, which it keeps until it is dropped.
     fn register_metrics(&self, _node: &libprocess::Node) {}
 }

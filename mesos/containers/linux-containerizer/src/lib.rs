@@ -73,7 +73,7 @@ mod watch;
 pub use apache::apache_mesos_processes;
 pub use containerizer::start;
 pub use helper::{PULL, launch_main};
-pub use isolation::{IMAGES_AUTO, Isolation, IsolationError, IsolationOptions, PortRange};
+pub use isolation::{BridgeHost, IMAGES_AUTO, Isolation, IsolationError, IsolationOptions, PortRange};
 pub use mesos_containerizer_api::{
     AttachError, Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerInput,
     ContainerOutput, ContainerState, ContainerSummary, Containerizer, CsiVolumes, CsiVolumesHandle, Helper,

@@ -8,7 +8,7 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 
-pub(crate) use mounted::{has_own_root, set_modes};
+pub(crate) use mounted::{has_own_root, own_mounts, set_modes};
 use nix::errno::Errno;
 use nix::unistd::geteuid;
 

@@ -4,12 +4,34 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_api::v1::{CapabilityInfo, DeviceWhitelist};
-use mesos_containerizer_api::Bridge;
+use mesos_containerizer_api::{Bridge, BrokenMappings};
+use tokio::sync::watch;
 
 use crate::CsiVolumesHandle;
 
 /// An inclusive range of ports.
 pub type PortRange = (u64, u64);
+
+/// The agent's side of the built-in network.
+#[derive(Debug, Clone, Default)]
+pub struct BridgeHost {
+    /// Whether clients reach the agent over IPv6, for which the bridge maps no ports.
+    pub has_ipv6_address: bool,
+    /// The DNS zone of the agent's name server, which containers search.
+    pub zone: Option<String>,
+    /// A domain with a subdomain for each user. With it, a container searches that of its own user, then the domains of
+    /// the host, and only then the zone.
+    pub domain_of_users: Option<String>,
+    /// Receives the port mappings that cannot be restored.
+    pub broken_mappings: watch::Sender<BrokenMappings>,
+}
+
+impl PartialEq for BridgeHost {
+    fn eq(&self, other: &Self) -> bool {
+        (self.has_ipv6_address, &self.zone, &self.domain_of_users)
+            == (other.has_ipv6_address, &other.zone, &other.domain_of_users)
+    }
+}
 
 /// The agent's isolation flags. Fields are named after the flags.
 #[derive(Debug, Clone, PartialEq)]
@@ -68,6 +90,8 @@ pub struct IsolationOptions {
     pub network_cni_plugins_dir: Option<String>,
     /// `--bridge_network`: the subnet of the built-in CNI network, whose gateway is every container's name server.
     pub bridge_network: Option<Bridge>,
+    /// What that network needs to know about its agent.
+    pub bridge_host: BridgeHost,
     /// `--default_container_dns`: DNS settings for CNI networks whose plugins provide none.
     pub default_dns: Vec<mesos_api::internal::container_dns_info::MesosInfo>,
     /// `--docker_volume_plugins_dir`: colon-separated directories of Docker volume plugins.
@@ -142,6 +166,7 @@ impl Default for IsolationOptions {
             network_cni_config_dir: None,
             network_cni_plugins_dir: None,
             bridge_network: None,
+            bridge_host: BridgeHost::default(),
             default_dns: Vec::new(),
             docker_volume_plugins_dir: "/run/docker/plugins:/etc/docker/plugins:/usr/lib/docker/plugins"
                 .into(),

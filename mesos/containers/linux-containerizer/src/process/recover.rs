@@ -65,6 +65,9 @@ impl ContainerizerProcess {
                 p.begin_destroy(cx, &id);
             }
             p.retry_cleanups(cx);
+            if p.options.isolation.needs_repairs() {
+                p.repair(cx);
+            }
             p.collect_sandboxes(cx);
             match &p.options.provisioner {
                 Some(provisioner) => promise.associate(provisioner.recover(live)),

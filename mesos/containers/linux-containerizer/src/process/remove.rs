@@ -71,6 +71,18 @@ impl ContainerizerProcess {
         );
     }
 
+    /// Repairs the running containers, now and periodically.
+    pub(super) fn repair(&mut self, cx: &mut Context<Self>) {
+        const INTERVAL: std::time::Duration = std::time::Duration::from_secs(1);
+        let (isolation, runtime) = (self.options.isolation.clone(), self.runtime.clone());
+        cx.run_blocking(
+            move || isolation.repair(&runtime),
+            |_, cx, ()| {
+                cx.delay(INTERVAL, Self::repair);
+            },
+        );
+    }
+
     /// Garbage collects expired standalone containers, now and periodically.
     pub(super) fn collect_sandboxes(&mut self, cx: &mut Context<Self>) {
         let Some(sandboxes) = self.options.standalone_sandboxes.clone() else { return };

@@ -102,7 +102,7 @@ pub(crate) fn set_modes(subject: &Subject) -> io::Result<()> {
 }
 
 /// Returns a container's mount namespace, if its command is running in a different one than the agent.
-fn own_mounts(directory: &ContainerDir) -> io::Result<Option<File>> {
+pub(crate) fn own_mounts(directory: &ContainerDir) -> io::Result<Option<File>> {
     let Some(pid) = directory.read_number(ContainerDir::COMMAND_PID)? else { return Ok(None) };
     let opened = File::open(Namespace::Mount.of(pid));
     let mounts = match opened {

@@ -3,13 +3,19 @@
 
 mod bridge;
 mod config;
+mod firewall;
+mod names;
 mod plugin;
+mod repair;
 mod resolver;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock};
 
 use config::Network;
+use libprocess::metrics::PullGauge;
 use mesos_api::internal::container_dns_info::MesosInfo;
 use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
 use mesos_api::v1::{ContainerStatus, NetworkInfo};
@@ -20,7 +26,7 @@ use plugin::{Call, Plugins};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::isolation::IsolationOptions;
+use crate::isolation::{BridgeHost, IsolationOptions};
 use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, Mount, RootedPath};
@@ -35,12 +41,21 @@ const JOINED: &str = "networks";
 const HOSTS: &str = "hosts";
 const HOSTNAME: &str = "hostname";
 const RESOLVER: &str = "resolv.conf";
+const NAME_SERVICES: &str = "nsswitch.conf";
+const FILES: [&str; 4] = [HOSTS, HOSTNAME, RESOLVER, NAME_SERVICES];
 
 struct Cni {
     pending_cleanups: PendingCleanups<Plugins>,
     config_dir: Option<PathBuf>,
     bridge: Option<Bridge>,
+    host: BridgeHost,
     default_dns: Vec<MesosInfo>,
+    seen: Mutex<repair::Seen>,
+    /// Each cleanup shares this lock, and a repair takes it alone.
+    cleanups: RwLock<()>,
+    /// The number of containers whose port mappings were restored.
+    restored: Arc<AtomicU64>,
+    gauges: OnceLock<Vec<PullGauge>>,
 }
 
 /// A network that a container has joined.
@@ -68,15 +83,21 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
         pending_cleanups: PendingCleanups::new(options, "cni", Plugins::new(&plugins_path)?),
         config_dir: options.network_cni_config_dir.clone(),
         bridge,
+        host: options.bridge_host.clone(),
         default_dns: options.default_dns.clone(),
+        seen: Mutex::default(),
+        cleanups: RwLock::default(),
+        restored: Arc::default(),
+        gauges: OnceLock::new(),
     };
     let plugins = &cni.pending_cleanups.releaser;
     let (networks, skipped) = cni.networks()?;
     skipped.iter().for_each(|problem| tracing::warn!("skipping {problem}"));
     for network in networks {
         plugins.check(&network)?;
-        if bridge.is_some() && network.name == Bridge::NETWORK_NAME {
+        if let Some(bridge) = bridge.filter(|_| network.name == Bridge::NETWORK_NAME) {
             bridge::set_up(plugins, &network, &options.work_dir)?;
+            firewall::open(bridge).map_err(|error| format!("--bridge_network: {error}"))?;
         }
     }
     Ok(Box::new(cni))
@@ -108,9 +129,21 @@ impl Cni {
     fn use_agent_dns(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let Subject { directory, record, .. } = launch.subject;
         let Some(bridge) = self.bridge.filter(|_| !record.standalone && !record.debug) else { return Ok(()) };
-        write_network_file(directory, RESOLVER, &agent_resolver(bridge))?;
+        self.write_agent_resolver(bridge, launch)?;
         mount_network_file(directory, RESOLVER, info);
+        mount_network_file(directory, NAME_SERVICES, info);
         Ok(())
+    }
+
+    fn agent_resolver(&self, bridge: Bridge, user: Option<&str>) -> String {
+        names::resolver(bridge, &self.host, user, &file_of_host(RESOLVER))
+    }
+
+    fn write_agent_resolver(&self, bridge: Bridge, launch: &Launch<'_>) -> Result<(), BoxError> {
+        let directory = &launch.subject.directory;
+        write_network_file(directory, RESOLVER, &self.agent_resolver(bridge, launch.config.user.as_deref()))?;
+        let services = names::name_services(&file_of_host(NAME_SERVICES));
+        services.map_or(Ok(()), |text| write_network_file(directory, NAME_SERVICES, &text))
     }
 
     fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, BoxError> {
@@ -161,19 +194,20 @@ impl Cni {
         let addresses = joined.iter().flat_map(|joined| addresses(&joined.result));
         let lines = addresses.map(|(_, address)| format!("{address} {hostname}\n")).collect::<String>();
         let hosts = format!("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n{lines}");
-        let dns: Vec<_> = joined.iter().map(|it| (it.network.name.as_str(), &it.result["dns"])).collect();
-        let resolver = match self.bridge_of(joined) {
-            Some(bridge) => Some(agent_resolver(bridge)),
-            None => resolver::contents(&dns, &self.default_dns),
-        };
-        write_network_file(directory, HOSTS, &hosts)?;
         write_network_file(directory, HOSTNAME, &hostname)?;
+        if let Some(bridge) = self.bridge_of(joined) {
+            write_network_file(directory, HOSTS, &(hosts + &names::shared_hosts(&file_of_host(HOSTS))))?;
+            return self.write_agent_resolver(bridge, launch);
+        }
+        write_network_file(directory, HOSTS, &hosts)?;
+        let dns: Vec<_> = joined.iter().map(|it| (it.network.name.as_str(), &it.result["dns"])).collect();
+        let resolver = resolver::contents(&dns, &self.default_dns);
         resolver.map_or(Ok(()), |text| write_network_file(directory, RESOLVER, &text))
     }
 }
 
-fn agent_resolver(bridge: Bridge) -> String {
-    bridge::resolver(bridge, &fs::read_to_string(Path::new("/etc").join(RESOLVER)).unwrap_or_default())
+fn file_of_host(name: &str) -> String {
+    fs::read_to_string(Path::new("/etc").join(name)).unwrap_or_default()
 }
 
 fn write_network_file(directory: &ContainerDir, name: &str, text: &str) -> Result<(), BoxError> {
@@ -184,7 +218,9 @@ fn write_network_file(directory: &ContainerDir, name: &str, text: &str) -> Resul
 
 fn mount_network_file(directory: &ContainerDir, name: &str, info: &mut LaunchInfo) {
     let (from, to) = (directory.file(name), Path::new("/etc").join(name));
-    if from.exists() && (info.rootfs.is_some() || to.exists()) {
+    // An image has its own name services.
+    let is_needed = if info.rootfs.is_some() { name != NAME_SERVICES } else { to.exists() };
+    if from.exists() && is_needed {
         let to = RootedPath::new(info.root(), to);
         info.mounts.push(Mount::Bind { from: RootedPath::at(from), to, read_only: true, make: true });
     }
@@ -203,7 +239,7 @@ impl Releaser for Plugins {
 /// Gives a container the hostname and name resolution files of the container that joined the networks, which
 /// may be the same one.
 fn mount_network_files(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), BoxError> {
-    for name in [HOSTS, HOSTNAME, RESOLVER] {
+    for name in FILES {
         mount_network_file(joined, name, info);
     }
     info.create.push(Namespace::Uts);
@@ -246,6 +282,11 @@ impl Isolator for Cni {
             if !launch.subject.id.is_root() {
                 return Err("a nested container shares its parent's network and cannot join another".into());
             }
+            let maps_ports =
+                |it: &&NetworkInfo| it.name() == Bridge::NETWORK_NAME && !it.port_mappings.is_empty();
+            if self.bridge.is_some() && self.host.has_ipv6_address && named.iter().any(maps_ports) {
+                return Err("the bridge maps ports only on IPv4, and the agent has an IPv6 address".into());
+            }
             let joined = self.join(launch, &named)?;
             self.name(launch, &joined)?;
         }
@@ -282,6 +323,7 @@ impl Isolator for Cni {
         if !subject.id.is_root() {
             return Ok(());
         }
+        let _no_repair = self.cleanups.read().unwrap_or_else(PoisonError::into_inner);
         let left = self.pending_cleanups.close(subject);
         unmount(&subject.directory.file(NAMESPACE))?;
         left
@@ -289,6 +331,23 @@ impl Isolator for Cni {
 
     fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
         self.pending_cleanups.release_due(runtime)
+    }
+
+    fn repair(&self, runtime: &RuntimeDir) {
+        self.repair_all(runtime);
+    }
+
+    fn register_metrics(&self, node: &libprocess::Node) {
+        if self.bridge.is_none() {
+            return;
+        }
+        let (restored, broken) = (Arc::clone(&self.restored), self.host.broken_mappings.subscribe());
+        let gauges = [
+            node.metrics()
+                .pull("bridge/restored_containers", move || restored.load(Ordering::Relaxed) as f64),
+            node.metrics().pull("bridge/broken_ports", move || broken.borrow().host_ports.len() as f64),
+        ];
+        self.gauges.get_or_init(|| gauges.into_iter().flatten().collect());
     }
 }
 

@@ -1,6 +1,7 @@
 //! The built-in network of `--bridge_network`, made of the standard plugins.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::net::{Ipv4Addr, UdpSocket};
 use std::path::Path;
 
 use mesos_containerizer_api::Bridge;
@@ -15,8 +16,10 @@ use crate::isolator::BoxError;
 /// Where distributions and the plugins' own archive install them.
 const PLUGIN_DIRECTORIES: [&str; 3] = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
 
-/// The zone of a job server with the default name.
-const SEARCH_DOMAIN: &str = "jobs.mesos";
+/// An address that only a default route covers (RFC 5737).
+const DOCUMENTATION_ADDRESS: Ipv4Addr = Ipv4Addr::new(203, 0, 113, 254);
+/// A larger MTU is that of a loopback device.
+const MTU_MAX: u32 = 9216;
 
 /// The variable that tells a container on the bridge at which address it reaches the host.
 pub(super) const HOST_VARIABLE: &str = "MESOS_HOST_IP";
@@ -47,13 +50,13 @@ pub(super) fn network(bridge: Bridge) -> Network {
             "type": "bridge",
             "bridge": bridge.device(),
             "isGateway": true,
-            "ipMasq": true,
+            "mtu": host_mtu(bridge).unwrap_or(1500),
             "hairpinMode": true,
             "ipam": addresses,
         }),
         // As in Docker, any user may listen on port 80 in a network of its own.
         json!({ "type": "tuning", "sysctl": { "net.ipv4.ip_unprivileged_port_start": "0" } }),
-        json!({ "type": "portmap", "capabilities": { "portMappings": true } }),
+        json!({ "type": "portmap", "backend": "iptables", "capabilities": { "portMappings": true } }),
     ];
     Network { name: Bridge::NETWORK_NAME.to_owned(), version: "0.4.0".to_owned(), plugins }
 }
@@ -83,30 +86,26 @@ pub(super) fn set_up(plugins: &Plugins, network: &Network, work_dir: &Path) -> R
     added.and(removed).map_err(|error| format!("--bridge_network: {error}").into())
 }
 
-/// Returns the `resolv.conf` that makes the agent the only name server. A second one would deny the names of jobs.
-pub(super) fn resolver(bridge: Bridge, of_host: &str) -> String {
-    let mut domains = "";
-    let mut options = String::new();
-    for line in of_host.lines() {
-        match line.trim().split_once(char::is_whitespace) {
-            Some(("search" | "domain", list)) => domains = list,
-            Some(("options", list)) => options = format!("{options}options {list}\n"),
-            _ => {}
-        }
+/// Returns the MTU of the default route, or else the smallest of the other routes.
+fn host_mtu(bridge: Bridge) -> Option<u32> {
+    let table = std::fs::read_to_string("/proc/thread-self/net/route").ok()?;
+    let routes = table.lines().skip(1).filter_map(|line| {
+        let [device, destination, ..] = line.split_whitespace().collect::<Vec<_>>()[..] else { return None };
+        let destination = Ipv4Addr::from(u32::from_str_radix(destination, 16).ok()?.to_ne_bytes());
+        (device != bridge.device()).then_some(destination)
+    });
+    let routes: Vec<_> = routes.collect();
+    if routes.contains(&Ipv4Addr::UNSPECIFIED) {
+        return mtu_toward(DOCUMENTATION_ADDRESS);
     }
-    let search = format!("{SEARCH_DOMAIN} {}", domains.trim());
-    format!("nameserver {}\nsearch {}\n{options}", bridge.gateway(), search.trim())
+    // The first address of a subnet can be a broadcast address.
+    let inside = routes.into_iter().map(|network| Ipv4Addr::from_bits(network.to_bits() | 3));
+    inside.filter_map(mtu_toward).min().filter(|mtu| *mtu <= MTU_MAX)
 }
 
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn resolver_keeps_the_domains_and_options_of_the_host() {
-        let resolver = |of_host| super::resolver("10.5.0.0/24".parse().unwrap(), of_host);
-        assert_eq!(resolver(""), "nameserver 10.5.0.1\nsearch jobs.mesos\n");
-        assert_eq!(
-            resolver("nameserver 127.0.0.53\ndomain x\nsearch a b\noptions edns0\n"),
-            "nameserver 10.5.0.1\nsearch jobs.mesos a b\noptions edns0\n"
-        );
-    }
+/// Connecting a UDP socket selects a route, and sends nothing.
+fn mtu_toward(address: Ipv4Addr) -> Option<u32> {
+    let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
+    socket.connect((address, 9)).ok()?;
+    rustix::net::sockopt::ip_mtu(&socket).ok()
 }

@@ -72,6 +72,12 @@ impl Plugins {
         Ok(result)
     }
 
+    /// Creates the port mappings of an attached container again.
+    pub(super) fn map_ports(&self, call: &Call, network: &Network, result: &Value) -> Result<(), BoxError> {
+        let mut mappers = network.plugins.iter().filter(|plugin| plugin["type"] == "portmap");
+        mappers.try_for_each(|plugin| self.call("ADD", call, network, plugin, result).map(drop))
+    }
+
     /// Detaches a container from a network. Idempotent.
     pub(super) fn remove(&self, call: &Call, network: &Network, result: &Value) -> Result<(), BoxError> {
         let mut removed = Ok(());

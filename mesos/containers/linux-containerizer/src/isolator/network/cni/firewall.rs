@@ -1,0 +1,119 @@
+//! The firewall rules of the built-in network, which a reload of the host's firewall removes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::process::Command;
+use std::time::Duration;
+
+use mesos_containerizer_api::Bridge;
+
+use crate::program;
+
+const TIMEOUT: Duration = Duration::from_secs(20);
+const FORWARDING: &str = "/proc/sys/net/ipv4/ip_forward";
+
+/// The chains through which the plugin `portmap` leads all connections.
+const JUMPS: [(&str, &str); 3] = [
+    ("PREROUTING", "CNI-HOSTPORT-DNAT"),
+    ("OUTPUT", "CNI-HOSTPORT-DNAT"),
+    ("POSTROUTING", "CNI-HOSTPORT-MASQ"),
+];
+
+fn iptables(arguments: &str) -> io::Result<String> {
+    let missing = || io::Error::new(io::ErrorKind::NotFound, "iptables is not installed");
+    let mut command = Command::new(program::find("iptables").ok_or_else(missing)?);
+    command.arg("--wait").args(arguments.split(' '));
+    program::output(command, String::new(), TIMEOUT)
+        .map_err(|error| io::Error::new(error.kind(), format!("iptables {arguments}: {error}")))
+}
+
+/// Lets the containers reach other hosts, and clients the mapped ports. The rules come last in their chains, so they
+/// override only a policy, such as Docker's DROP. Returns whether any was missing.
+pub(super) fn open(bridge: Bridge) -> io::Result<bool> {
+    let device = bridge.device();
+    let rules = [
+        ("nat", format!("POSTROUTING -s {bridge} ! -d {bridge} ! -o {device} -j MASQUERADE")),
+        ("filter", format!("FORWARD -i {device} -j ACCEPT")),
+        ("filter", format!("FORWARD -o {device} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT")),
+    ];
+    let mut was_missing = false;
+    for (table, rule) in rules {
+        if iptables(&format!("-t {table} -C {rule}")).is_err() {
+            iptables(&format!("-t {table} -A {rule}"))?;
+            was_missing = true;
+        }
+    }
+    if std::fs::read_to_string(FORWARDING)?.trim() == "0" {
+        std::fs::write(FORWARDING, "1")?;
+        was_missing = true;
+    }
+    Ok(was_missing)
+}
+
+/// The rules of the table `nat`.
+pub(super) struct Translations {
+    /// Each chain with a target of its rules.
+    jumps: BTreeSet<(String, String)>,
+    /// The chain that has each mapping.
+    mappings: BTreeMap<Mapping, String>,
+}
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Mapping {
+    pub(super) protocol: String,
+    pub(super) host_port: u16,
+    /// The container's `ADDRESS:PORT`.
+    pub(super) destination: String,
+}
+
+impl Translations {
+    pub(super) fn read() -> io::Result<Self> {
+        iptables("-t nat -S").map(|listing| Self::parse(&listing))
+    }
+
+    fn parse(listing: &str) -> Self {
+        let mut translations = Self { jumps: BTreeSet::new(), mappings: BTreeMap::new() };
+        for line in listing.lines() {
+            let words: Vec<_> = line.split(' ').collect();
+            let value = |option: &str| {
+                words.windows(2).rfind(|pair| pair[0] == option).map(|pair| pair[1].to_owned())
+            };
+            let (Some(chain), Some(target)) = (value("-A"), value("-j")) else { continue };
+            let mapping = || {
+                let host_port = value("--dport")?.parse().ok()?;
+                Some(Mapping { protocol: value("-p")?, host_port, destination: value("--to-destination")? })
+            };
+            translations.mappings.extend(mapping().map(|mapping| (mapping, chain.clone())));
+            translations.jumps.insert((chain, target));
+        }
+        translations
+    }
+
+    pub(super) fn has(&self, mapping: &Mapping) -> bool {
+        let has_jump = |from: &str, to: &str| self.jumps.contains(&(from.to_owned(), to.to_owned()));
+        self.mappings.get(mapping).is_some_and(|chain| has_jump(JUMPS[0].1, chain))
+            && JUMPS.into_iter().all(|(from, to)| has_jump(from, to))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mapping_needs_each_rule_on_its_way() {
+        let rules = [
+            "-A PREROUTING -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT",
+            "-A OUTPUT -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT",
+            r#"-A POSTROUTING -m comment --comment "CNI portfwd requiring masquerade" -j CNI-HOSTPORT-MASQ"#,
+            "-A CNI-HOSTPORT-DNAT -p udp -m multiport --dports 31000 -j CNI-DN-1",
+            "-A CNI-DN-1 -p udp -m udp --dport 31000 -j DNAT --to-destination 172.30.0.2:53",
+        ];
+        let mapping =
+            Mapping { protocol: "udp".into(), host_port: 31000, destination: "172.30.0.2:53".into() };
+        assert!(Translations::parse(&rules.join("\n")).has(&mapping));
+        for rule in rules {
+            assert!(!Translations::parse(&rules.join("\n").replace(rule, "")).has(&mapping), "{rule}");
+        }
+    }
+}
