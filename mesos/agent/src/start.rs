@@ -100,18 +100,27 @@ pub(crate) async fn spawn(
     let gpus = os::HostGpus::find(node, &flags).await?;
     let discovered = host_resources::discovered_gpus(&flags, gpus.count()).map_err(invalid("resources"))?;
     let external_volumes = external_volumes::load(node, &flags, &options.work_dir).await?;
+    let helper = parts.container_helper.unwrap_or_default();
+    let (mappings_sender, broken_mappings) = tokio::sync::watch::channel(Default::default());
     let (containerizer, provisioner) = match parts.containerizer {
         Some(containerizer) => (containerizer, None),
         None => {
-            let helper = parts.container_helper.unwrap_or_default();
             let csi = external_volumes.as_ref().map(|volumes| external_volumes::for_isolator(node, volumes));
             let rotates = flags.container_logger.as_deref() == Some(Logs::LOGROTATE_MODULE);
             let logs = logger::logs(rotates, &catalogue).map_err(invalid("modules"))?;
-            os::start_containerizer(node, &flags, (&info.resources, gpus), helper, logs, &extensions, csi)
-                .await?
+            os::start_containerizer(
+                node,
+                &flags,
+                (&info.resources, gpus),
+                (helper.clone(), mappings_sender),
+                logs,
+                &extensions,
+                csi,
+            )
+            .await?
         }
     };
-    os::serve_dns(node, &flags, &*detector, identity.credential.as_ref()).await?;
+    os::serve_dns(node, &flags, (&helper, broken_mappings), &*detector, identity.credential.as_ref()).await?;
     let containerizer =
         os::compose_with_docker(node, &flags, &options, parts.docker_executor, containerizer).await?;
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));

@@ -21,6 +21,7 @@ mod os;
 mod output;
 mod sandbox;
 mod short_id;
+mod stored_login;
 mod temporary;
 mod work_dir;
 

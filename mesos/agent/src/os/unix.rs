@@ -62,14 +62,15 @@ pub(crate) async fn start_containerizer(
     node: &Node,
     flags: &AgentFlags,
     (resources, gpus): (&[Resource], HostGpus),
-    helper: Helper,
+    (helper, broken_mappings): (Helper, tokio::sync::watch::Sender<mesos_containerizer_api::BrokenMappings>),
     logs: Logs,
     extensions: &Extensions,
     csi_volumes: Option<CsiVolumesHandle>,
 ) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
     let mut options = mesos_linux_containerizer::Options::new(&flags.runtime_dir);
+    let host = dns::bridge_host(node, flags, broken_mappings);
     options.isolation =
-        isolation::isolation(node, flags, resources, gpus, &extensions.isolators, csi_volumes).await?;
+        isolation::isolation(node, flags, resources, gpus, &extensions.isolators, csi_volumes, host).await?;
     let provisioner = images::start(node, flags, &helper, &options.isolation).await?;
     options.provisioner = provisioner.clone();
     options.helper = helper;

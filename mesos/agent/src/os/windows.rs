@@ -127,7 +127,7 @@ pub(crate) async fn start_containerizer(
     node: &Node,
     flags: &AgentFlags,
     _: (&[Resource], HostGpus),
-    helper: Helper,
+    (helper, _): (Helper, tokio::sync::watch::Sender<mesos_containerizer_api::BrokenMappings>),
     logs: Logs,
     extensions: &Extensions,
     _: Option<CsiVolumesHandle>,
@@ -206,6 +206,7 @@ pub(crate) async fn serve_executor_socket(
 pub(crate) async fn serve_dns(
     _: &Node,
     _: &AgentFlags,
+    _: (&Helper, tokio::sync::watch::Receiver<mesos_containerizer_api::BrokenMappings>),
     _: &dyn mesos_coordination::MasterDetector,
     _: Option<&mesos_auth::Credential>,
 ) -> Result<(), StartError> {

@@ -401,6 +401,37 @@ pub const METRICS: &[Described] = &[
         "mesos_images_store_bytes",
         "Disk space used by all image layers, in bytes.",
     ),
+    counter("dns/queries", "mesos_dns_queries_total", "Number of DNS queries that the agent has received."),
+    counter(
+        "dns/forwarded",
+        "mesos_dns_forwarded_total",
+        "Number of DNS queries for the host's name servers.",
+    ),
+    counter(
+        "dns/forward_failures",
+        "mesos_dns_forward_failures_total",
+        "Number of those that no server has answered.",
+    ),
+    gauge(
+        "dns/consecutive_forward_failures",
+        "mesos_dns_consecutive_forward_failures",
+        "Number of forwarded DNS queries that have failed since the last answer.",
+    ),
+    gauge(
+        "dns/stale_zones",
+        "mesos_dns_stale_zones",
+        "Number of job servers whose DNS records the agent cannot follow.",
+    ),
+    counter(
+        "bridge/restored_containers",
+        "mesos_bridge_restored_containers_total",
+        "Number of times that the agent has restored a container's port mappings.",
+    ),
+    gauge(
+        "bridge/broken_ports",
+        "mesos_bridge_broken_ports",
+        "Number of mapped ports that the agent cannot restore.",
+    ),
     gauge(
         "containerizer/mesos/provisioner/pulls",
         "mesos_images_pulls",

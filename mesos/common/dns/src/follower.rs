@@ -1,12 +1,16 @@
 //! Finds the job servers, and follows their feeds.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use libprocess::http::header::HeaderValue;
 use libprocess::http::{Client, ClientError, HeaderMap, Method, StatusCode};
-use mesos_discovery::{FEED_PATH, SOURCES_ROUTE, Source, Sources, Update, zone_of};
+use mesos_containerizer_api::BrokenMappings;
+use mesos_discovery::{
+    DEAD_PORTS_HEADER, DeadPorts, FEED_PATH, SOURCES_ROUTE, Source, Sources, Update, zone_of,
+};
 use serde::de::DeserializeOwned;
 use tokio::sync::{Notify, watch};
 use tokio::task::{AbortHandle, JoinSet};
@@ -14,11 +18,19 @@ use tokio::time::{Instant, sleep, timeout};
 use tracing::{debug, info, warn};
 use url::Url;
 
+use crate::metrics::Metrics;
 use crate::store::Store;
 
-/// The time between requests to the master while all feeds work, and otherwise.
+/// The time between requests to the master while all feeds work.
 const SOURCES_INTERVAL: Duration = Duration::from_secs(10);
-const RETRY_INTERVAL: Duration = Duration::from_secs(1);
+/// The first and the longest delay of a request that has found no job server. The first stays for the attempts that
+/// an election takes.
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(10);
+const QUICK_ATTEMPTS: u32 = 15;
+/// The limits of a report, which must fit into a header.
+const DEAD_PORTS_MAX: usize = 1000;
+const REASON_CHARACTERS_MAX: usize = 300;
 /// The least time between two requests to a feed, which batches its changes.
 const FEED_INTERVAL: Duration = Duration::from_millis(100);
 /// A job server responds within 20 seconds even if nothing changes.
@@ -48,6 +60,15 @@ pub(crate) struct Follower {
     pub(crate) client: Client,
     pub(crate) credentials: HeaderMap,
     pub(crate) scheme: &'static str,
+    pub(crate) address: IpAddr,
+    pub(crate) broken_mappings: watch::Receiver<BrokenMappings>,
+    pub(crate) metrics: Arc<Metrics>,
+}
+
+/// Returns the delay after so many failures in a row, with jitter.
+fn retry_delay(failures: u32) -> Duration {
+    let factor = 2_u32.saturating_pow(failures.saturating_sub(QUICK_ATTEMPTS));
+    RETRY_DELAY.saturating_mul(factor).min(RETRY_DELAY_MAX).mul_f64(rand::random_range(0.5..1.0))
 }
 
 /// The feeds that are followed, by zone.
@@ -64,6 +85,7 @@ impl Follower {
     pub(crate) async fn run(self, mut master: watch::Receiver<Option<SocketAddr>>) {
         let follower = Arc::new(self);
         let mut feeds = Feeds::default();
+        let mut failures = 0_u32;
         loop {
             let leader = *master.borrow_and_update();
             if let Some(leader) = leader {
@@ -75,11 +97,10 @@ impl Follower {
                     }
                 }
             }
-            sleep(RETRY_INTERVAL).await;
-            if !feeds.sources.is_empty() {
-                // Either way it is time to ask again.
-                let _ = timeout(SOURCES_INTERVAL, feeds.failed.notified()).await;
-            }
+            sleep(retry_delay(failures)).await;
+            let is_working = !feeds.sources.is_empty()
+                && timeout(SOURCES_INTERVAL, feeds.failed.notified()).await.is_err();
+            failures = if is_working { 0 } else { failures.saturating_add(1) };
         }
     }
 
@@ -115,14 +136,23 @@ impl Follower {
     async fn follow(self: Arc<Self>, zone: String, source: Source, failed: Arc<Notify>) {
         let mut position = String::new();
         let mut was_working = None;
+        let mut broken_mappings = self.broken_mappings.clone();
+        let mut failures = 0_u32;
+        let mut stale = None;
         loop {
-            let outcome = self.poll(&source, &position).await;
+            let report = self.report(&broken_mappings.borrow_and_update());
+            let outcome = tokio::select! {
+                outcome = self.poll(&source, &position, report) => outcome,
+                Ok(()) = broken_mappings.changed() => continue,
+            };
             let is_news = was_working.replace(outcome.is_ok()) != Some(outcome.is_ok());
             match outcome {
                 Ok(update) => {
                     if is_news {
                         info!(zone, server = source.url, "following the DNS records of a job server");
                     }
+                    failures = 0;
+                    stale = None;
                     position.clone_from(&update.position);
                     self.store.apply(&zone, update);
                     sleep(FEED_INTERVAL).await;
@@ -135,18 +165,38 @@ impl Follower {
                             error, "cannot follow the job server; answering from the last DNS records"
                         );
                     }
+                    stale.get_or_insert_with(|| self.metrics.stale_zone());
                     failed.notify_one();
-                    sleep(RETRY_INTERVAL).await;
+                    sleep(retry_delay(failures)).await;
+                    failures = failures.saturating_add(1);
                 }
             }
         }
     }
 
-    async fn poll(&self, source: &Source, position: &str) -> Result<Update, RequestError> {
+    fn report(&self, broken: &BrokenMappings) -> Option<HeaderValue> {
+        let is_allowed = |character: &char| character.is_ascii_graphic() || *character == ' ';
+        let report = DeadPorts {
+            address: self.address,
+            ports: broken.host_ports.iter().copied().take(DEAD_PORTS_MAX).collect(),
+            reason: broken.reason.chars().filter(is_allowed).take(REASON_CHARACTERS_MAX).collect(),
+        };
+        serde_json::to_string(&report).ok()?.try_into().ok()
+    }
+
+    async fn poll(
+        &self,
+        source: &Source,
+        position: &str,
+        report: Option<HeaderValue>,
+    ) -> Result<Update, RequestError> {
         let mut url = Url::parse(&source.url)?.join(FEED_PATH)?;
         url.query_pairs_mut().append_pair("after", position);
         // Any framework can name a URL, and must not get the agent's secret that way.
-        let headers = if source.verified { self.credentials.clone() } else { HeaderMap::new() };
+        let mut headers = if source.verified { self.credentials.clone() } else { HeaderMap::new() };
+        if let Some(report) = report {
+            headers.insert(DEAD_PORTS_HEADER, report);
+        }
         self.get(url.as_str(), headers, FEED_TIMEOUT).await
     }
 
@@ -164,5 +214,16 @@ impl Follower {
             Ok(serde_json::from_slice(&response.bytes(RESPONSE_BYTES_MAX).await?)?)
         };
         timeout(limit, request).await.map_err(|_| RequestError::Timeout)?
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn delay_grows_to_its_limit_after_the_time_of_an_election() {
+        assert!(retry_delay(QUICK_ATTEMPTS) <= RETRY_DELAY);
+        assert!((RETRY_DELAY_MAX / 2..=RETRY_DELAY_MAX).contains(&retry_delay(u32::MAX)));
     }
 }

@@ -8,7 +8,9 @@
 #![forbid(unsafe_code)]
 
 mod follower;
+mod metrics;
 mod server;
+mod standby;
 mod store;
 mod upstream;
 
@@ -19,7 +21,10 @@ use std::sync::Arc;
 
 use libprocess::Node;
 use libprocess::http::{Client, HeaderMap};
+use mesos_containerizer_api::BrokenMappings;
+pub use standby::{STANDBY_ARGUMENT, Standby, standby_main};
 use tokio::sync::watch;
+use tracing::warn;
 
 /// An address on which queries arrive, over UDP and TCP.
 #[derive(Clone)]
@@ -44,6 +49,12 @@ pub struct Options {
     pub client: Client,
     /// The headers that authenticate the agent to a job server which the master has verified.
     pub credentials: HeaderMap,
+    /// The agent's address.
+    pub address: IpAddr,
+    /// The agent's ports that do not work, which job servers must not publish.
+    pub broken_mappings: watch::Receiver<BrokenMappings>,
+    /// The process that takes over the first listener while the agent is down.
+    pub standby: Option<Standby>,
 }
 
 /// An address is unusable.
@@ -61,17 +72,52 @@ pub struct ListenError {
 ///
 /// Fails if it cannot listen on an address.
 pub async fn start(node: &Node, options: Options) -> Result<(), ListenError> {
-    let Options { listeners, copy, resolver_file, master, client, credentials } = options;
-    let store = Arc::new(store::Store::open(copy).await);
-    let own = listeners.iter().map(|listener| listener.address).collect();
-    let upstream = Arc::new(upstream::Upstream::new(resolver_file, own));
+    let Options {
+        listeners,
+        copy,
+        resolver_file,
+        master,
+        client,
+        credentials,
+        address,
+        broken_mappings,
+        mut standby,
+    } = options;
+    let store = Arc::new(store::Store::open(copy.clone()).await);
+    let own: Vec<_> = listeners.iter().map(|listener| listener.address).collect();
+    let upstream = Arc::new(upstream::Upstream::new(resolver_file.clone(), own.clone()));
+    let metrics = Arc::new(metrics::Metrics::default());
     for listener in listeners {
         let address = listener.address;
-        let server = server::Server::bind(listener, Arc::clone(&store), Arc::clone(&upstream));
-        node.run_io(server.map_err(|source| ListenError { address, source })?.run());
+        let failed = |source| ListenError { address, source };
+        let sockets = server::Sockets::bind(address).map_err(failed)?;
+        let presence = standby.take().and_then(|standby| {
+            let started = standby.start(&sockets, own.clone(), copy.clone(), resolver_file.clone());
+            started
+                .inspect_err(|error| warn!(%error, "containers will have no DNS while the agent is down"))
+                .ok()
+        });
+        let server = server::Server::new(
+            sockets,
+            listener,
+            Arc::clone(&store),
+            Arc::clone(&upstream),
+            Arc::clone(&metrics),
+        );
+        let server = server.map_err(failed)?;
+        node.run_io(async move {
+            let _presence = presence;
+            server.run().await;
+        });
     }
     let scheme = node.tls().map_or("http", |_| "https");
     node.run_io(Arc::clone(&store).keep_saving());
-    node.run_io(follower::Follower { store, client, credentials, scheme }.run(master));
+    let gauges = metrics.register(node);
+    let follower =
+        follower::Follower { store, client, credentials, scheme, address, broken_mappings, metrics };
+    node.run_io(async move {
+        let _gauges = gauges;
+        follower.run(master).await;
+    });
     Ok(())
 }

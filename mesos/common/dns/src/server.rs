@@ -13,6 +13,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use crate::Listener;
+use crate::metrics::Metrics;
 use crate::store::Store;
 use crate::upstream::{Upstream, read_message, write_message};
 
@@ -35,7 +36,15 @@ struct Resolver {
     listener: Listener,
     store: Arc<Store>,
     upstream: Arc<Upstream>,
-    queries: AtomicUsize,
+    metrics: Arc<Metrics>,
+    /// The number of queries by a hash of their question, so that other questions do not disturb a rotation.
+    rotations: [AtomicUsize; 256],
+}
+
+/// The sockets of one address.
+pub(crate) struct Sockets {
+    pub(crate) datagrams: Socket,
+    pub(crate) connections: Socket,
 }
 
 /// The agents of `mesos local` share their addresses, and have the same records.
@@ -48,15 +57,28 @@ fn shared_socket(address: SocketAddr, kind: Type) -> io::Result<Socket> {
     Ok(socket)
 }
 
-impl Server {
-    pub(crate) fn bind(listener: Listener, store: Arc<Store>, upstream: Arc<Upstream>) -> io::Result<Self> {
-        let datagrams = UdpSocket::from_std(shared_socket(listener.address, Type::DGRAM)?.into())?;
-        let connections = shared_socket(listener.address, Type::STREAM)?;
+impl Sockets {
+    pub(crate) fn bind(address: SocketAddr) -> io::Result<Self> {
+        let (datagrams, connections) =
+            (shared_socket(address, Type::DGRAM)?, shared_socket(address, Type::STREAM)?);
         connections.listen(CONNECTIONS_MAX as i32)?;
+        Ok(Self { datagrams, connections })
+    }
+}
+
+impl Server {
+    pub(crate) fn new(
+        sockets: Sockets,
+        listener: Listener,
+        store: Arc<Store>,
+        upstream: Arc<Upstream>,
+        metrics: Arc<Metrics>,
+    ) -> io::Result<Self> {
+        let rotations = std::array::from_fn(|_| AtomicUsize::new(0));
         Ok(Self {
-            datagrams: Arc::new(datagrams),
-            connections: TcpListener::from_std(connections.into())?,
-            resolver: Arc::new(Resolver { listener, store, upstream, queries: AtomicUsize::new(0) }),
+            datagrams: Arc::new(UdpSocket::from_std(sockets.datagrams.into())?),
+            connections: TcpListener::from_std(sockets.connections.into())?,
+            resolver: Arc::new(Resolver { listener, store, upstream, metrics, rotations }),
         })
     }
 
@@ -80,7 +102,10 @@ impl Server {
                     forwarded.spawn(self.forward_datagram(query.to_vec(), client));
                     None
                 }
-                Action::Forward => dns::failure(query),
+                Action::Forward => {
+                    self.resolver.metrics.count_forwarded(false);
+                    dns::failure(query)
+                }
                 Action::Ignore => None,
             };
             if let Some(response) = response {
@@ -92,9 +117,9 @@ impl Server {
 
     fn forward_datagram(&self, query: Vec<u8>, client: SocketAddr) -> impl Future<Output = ()> + use<> {
         let socket = Arc::clone(&self.datagrams);
-        let upstream = Arc::clone(&self.resolver.upstream);
+        let resolver = Arc::clone(&self.resolver);
         async move {
-            if let Some(response) = upstream.forward(&query, Transport::Udp).await {
+            if let Some(response) = resolver.forward(&query, Transport::Udp).await {
                 let _ = socket.send_to(&response, client).await;
             }
         }
@@ -124,9 +149,24 @@ impl Resolver {
             transport,
             may_recurse: is_host || is_container,
             host: is_container.then_some(own),
-            rotation: self.queries.fetch_add(1, Ordering::Relaxed),
+            rotation: self.next_rotation(query),
         };
+        self.metrics.count_query();
         dns::respond(query, &self.store.zones(), client)
+    }
+
+    fn next_rotation(&self, query: &[u8]) -> usize {
+        let (name, kind) = dns::question(query).unwrap_or_default();
+        let mix = |hash: usize, byte: &u8| hash.wrapping_mul(31) ^ usize::from(byte.to_ascii_lowercase());
+        // The types of one name, which clients ask together, get different counters.
+        let index = name.iter().fold(0, mix).wrapping_add(kind.into()) % self.rotations.len();
+        self.rotations[index].fetch_add(1, Ordering::Relaxed)
+    }
+
+    async fn forward(&self, query: &[u8], transport: Transport) -> Option<Vec<u8>> {
+        let response = self.upstream.forward(query, transport).await;
+        self.metrics.count_forwarded(response.as_deref().is_some_and(|it| !dns::is_failure(it)));
+        response.or_else(|| dns::failure(query))
     }
 
     async fn serve_connection(self: Arc<Self>, mut stream: TcpStream, client: IpAddr) -> io::Result<()> {
@@ -134,7 +174,7 @@ impl Resolver {
             let query = timeout(IDLE_TIMEOUT, read_message(&mut stream)).await??;
             let response = match self.decide(&query, client, Transport::Tcp) {
                 Action::Respond(response) => Some(response),
-                Action::Forward => self.upstream.forward(&query, Transport::Tcp).await,
+                Action::Forward => self.forward(&query, Transport::Tcp).await,
                 Action::Ignore => None,
             };
             let Some(response) = response else { return Ok(()) };

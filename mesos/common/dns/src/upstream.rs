@@ -1,71 +1,111 @@
-//! Forwards queries to the host's name servers.
+//! Forwards queries to the host's name servers, and fails over as the C library does.
 
+use std::collections::BTreeMap;
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV6};
 use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_discovery::dns::{self, Transport};
+use resolv_conf::{Config, ScopedIp};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpStream, UdpSocket};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
 const PORT: u16 = 53;
-/// How long each server may take. A client waits five seconds by default.
-const SERVER_TIMEOUT: Duration = Duration::from_secs(2);
-/// The number of servers that the C library uses.
+/// The number of servers that the C library uses, and its longest timeout.
 const SERVERS_MAX: usize = 3;
+const TIMEOUT_SECONDS_MAX: u32 = 30;
 /// How long the content of `resolv.conf` is used before it is read again.
-const REFRESH_INTERVAL: Duration = Duration::from_secs(5);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a server that has timed out is asked last.
+const SILENCE_MEMORY: Duration = Duration::from_secs(30);
 const DATAGRAM_BYTES_MAX: usize = 8192;
 
 pub(crate) struct Upstream {
     file: PathBuf,
     /// The addresses of this server, which the host may list too.
     own: Vec<SocketAddr>,
-    servers: Mutex<Option<(Instant, Vec<SocketAddr>)>>,
+    settings: Mutex<Option<(Instant, Settings)>>,
+    silent_since: parking_lot::Mutex<BTreeMap<SocketAddr, Instant>>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Settings {
+    servers: Vec<SocketAddr>,
+    timeout: Duration,
 }
 
 impl Upstream {
     pub(crate) fn new(file: PathBuf, own: Vec<SocketAddr>) -> Self {
-        Self { file, own, servers: Mutex::new(None) }
+        Self { file, own, settings: Mutex::default(), silent_since: parking_lot::Mutex::default() }
     }
 
-    /// Returns the response of the first server that has one, or else a failure.
+    /// Returns the first response that is no failure, or else the last one.
     pub(crate) async fn forward(&self, query: &[u8], transport: Transport) -> Option<Vec<u8>> {
-        for server in self.servers().await {
-            if let Ok(Ok(response)) = timeout(SERVER_TIMEOUT, exchange(query, server, transport)).await {
-                return Some(response);
+        self.ask_in_turn(self.settings().await, query, transport).await
+    }
+
+    async fn ask_in_turn(
+        &self,
+        mut settings: Settings,
+        query: &[u8],
+        transport: Transport,
+    ) -> Option<Vec<u8>> {
+        {
+            let mut silent_since = self.silent_since.lock();
+            silent_since.retain(|_, since| since.elapsed() < SILENCE_MEMORY);
+            settings.servers.sort_by_key(|server| silent_since.contains_key(server));
+        }
+        let mut last = None;
+        for server in settings.servers {
+            match timeout(settings.timeout, exchange(query, server, transport)).await {
+                Ok(Ok(response)) if !dns::is_failure(&response) => return Some(response),
+                Ok(Ok(failure)) => last = Some(failure),
+                Ok(Err(_)) => {}
+                Err(_) => _ = self.silent_since.lock().insert(server, Instant::now()),
             }
         }
-        dns::failure(query)
+        last
     }
 
-    async fn servers(&self) -> Vec<SocketAddr> {
-        let mut known = self.servers.lock().await;
-        if let Some((_, servers)) = known.as_ref().filter(|(read_at, _)| read_at.elapsed() < REFRESH_INTERVAL)
+    async fn settings(&self) -> Settings {
+        let mut known = self.settings.lock().await;
+        if let Some((_, settings)) =
+            known.as_ref().filter(|(read_at, _)| read_at.elapsed() < REFRESH_INTERVAL)
         {
-            return servers.clone();
+            return settings.clone();
         }
-        let text = tokio::fs::read_to_string(&self.file).await.unwrap_or_default();
-        let servers = name_servers(&text, &self.own);
-        *known = Some((Instant::now(), servers.clone()));
-        servers
+        let settings = Settings::parse(&tokio::fs::read(&self.file).await.unwrap_or_default(), &self.own);
+        *known = Some((Instant::now(), settings.clone()));
+        settings
     }
 }
 
-fn name_servers(resolver_file: &str, own: &[SocketAddr]) -> Vec<SocketAddr> {
-    let address = |line: &str| match line.split_whitespace().collect::<Vec<_>>()[..] {
-        ["nameserver", address, ..] => address.parse::<IpAddr>().ok(),
-        _ => None,
-    };
-    let is_own = |server: &SocketAddr| {
-        let serves_loopback = |it: &SocketAddr| it.port() == PORT && it.ip().is_unspecified();
-        own.contains(server) || server.ip().is_loopback() && own.iter().any(serves_loopback)
-    };
-    let servers = resolver_file.lines().filter_map(address).map(|address| SocketAddr::new(address, PORT));
-    servers.filter(|server| !is_own(server)).take(SERVERS_MAX).collect()
+impl Settings {
+    fn parse(resolver_file: &[u8], own: &[SocketAddr]) -> Self {
+        let (config, _) = Config::parse_with_errors(resolver_file);
+        let is_own = |server: &SocketAddr| {
+            let serves_loopback = |it: &SocketAddr| it.port() == PORT && it.ip().is_unspecified();
+            own.contains(server) || server.ip().is_loopback() && own.iter().any(serves_loopback)
+        };
+        let listed = config.get_nameservers_or_local().into_iter().filter_map(socket_address);
+        Self {
+            servers: listed.filter(|server| !is_own(server)).take(SERVERS_MAX).collect(),
+            timeout: Duration::from_secs(config.timeout.clamp(1, TIMEOUT_SECONDS_MAX).into()),
+        }
+    }
+}
+
+fn socket_address(server: ScopedIp) -> Option<SocketAddr> {
+    match server {
+        ScopedIp::V6(address, Some(zone)) => {
+            let interface = zone.parse().or_else(|_| nix::net::if_::if_nametoindex(zone.as_str())).ok()?;
+            Some(SocketAddrV6::new(address, PORT, 0, interface).into())
+        }
+        server => Some(SocketAddr::new(server.into(), PORT)),
+    }
 }
 
 async fn exchange(query: &[u8], server: SocketAddr, transport: Transport) -> io::Result<Vec<u8>> {
@@ -106,9 +146,47 @@ mod tests {
     fn own_address_is_no_upstream_server() {
         let text =
             "# nameserver 1.1.1.1\nnameserver 10.1.0.1\r\nsearch a\nnameserver\t::1 # x\nnameserver x\n";
-        let servers = |own: &str| name_servers(text, &[own.parse().unwrap()]);
+        let servers = |own: &str| Settings::parse(text.as_bytes(), &[own.parse().unwrap()]).servers;
         assert_eq!(servers("10.1.0.1:53"), ["[::1]:53".parse().unwrap()]);
         assert_eq!(servers("0.0.0.0:53"), ["10.1.0.1:53".parse().unwrap()]);
+    }
+
+    #[test]
+    fn zone_and_timeout_are_read() {
+        let settings = Settings::parse(b"nameserver fe80::1%lo\nunknown\noptions timeout:1 other\n", &[]);
+        let expected =
+            Settings { servers: vec!["[fe80::1%1]:53".parse().unwrap()], timeout: Duration::from_secs(1) };
+        assert_eq!(settings, expected);
+    }
+
+    /// Starts a server that responds with this code, or stays silent.
+    async fn server(code: Option<u8>) -> SocketAddr {
+        let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let address = socket.local_addr().unwrap();
+        tokio::spawn(async move {
+            while let Ok((_, client)) = socket.recv_from(&mut [0; 16]).await {
+                if let Some(code) = code {
+                    socket.send_to(&[0, 0, 0x80, code], client).await.unwrap();
+                }
+            }
+        });
+        address
+    }
+
+    #[tokio::test]
+    async fn next_server_is_asked_after_a_failure_or_silence_but_not_after_a_denial() {
+        for (codes, expected) in [
+            ([Some(2), Some(5), Some(0)], 0),
+            ([Some(4), None, Some(0)], 0),
+            ([Some(3), Some(0), Some(0)], 3),
+            ([Some(2), Some(2), Some(5)], 5),
+        ] {
+            let servers = vec![server(codes[0]).await, server(codes[1]).await, server(codes[2]).await];
+            let settings = Settings { servers, timeout: Duration::from_secs(2) };
+            let upstream = Upstream::new(PathBuf::new(), Vec::new());
+            let response = upstream.ask_in_turn(settings, b"query", Transport::Udp).await;
+            assert_eq!(response.unwrap()[3], expected, "{codes:?}");
+        }
     }
 
     #[tokio::test]

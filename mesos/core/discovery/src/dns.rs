@@ -6,10 +6,12 @@
 //! | `INDEX.JOB` | A, AAAA | Those of one instance, or of its newest task if none is healthy |
 //! | `INDEX-SERIAL.JOB` | A, AAAA | That of one task. SRV records have these names as their targets. |
 //! | `_PORT._tcp.JOB`, `_PORT._tcp.INDEX.JOB` | SRV | That port of the same tasks. `_udp` is equivalent. |
+//! | Any of these, followed by `.USER._user` | | The same, if the job has that Unix user |
 
 mod lookup;
 #[cfg(test)]
 mod tests;
+mod wire;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -17,6 +19,7 @@ use std::net::IpAddr;
 use lookup::{Found, Target, lookup};
 use simple_dns::rdata::{A, AAAA, OPT, RData, SOA, SRV};
 use simple_dns::{CLASS, Name, OPCODE, Packet, PacketFlag, QTYPE, RCODE, ResourceRecord, TYPE};
+pub use wire::{is_failure, question};
 
 use crate::Directory;
 
@@ -71,8 +74,10 @@ pub fn respond(query: &[u8], zones: &Zones, client: Client) -> Action {
     }
     let reject = |code| error_response(query, code).map_or(Action::Ignore, Action::Respond);
     let forward_or = |code| if client.may_recurse { Action::Forward } else { reject(code) };
-    // The upstream server may know a type of record that the parser does not.
-    let Ok(packet) = Packet::parse(query) else { return forward_or(RCODE::FormatError) };
+    let Ok(packet) = Packet::parse(query) else {
+        return respond_to_unknown_type(query, zones, client)
+            .unwrap_or_else(|| forward_or(RCODE::FormatError));
+    };
     if packet.opcode() != OPCODE::StandardQuery {
         return reject(RCODE::NotImplemented);
     }
@@ -80,8 +85,19 @@ pub fn respond(query: &[u8], zones: &Zones, client: Client) -> Action {
     let labels: Vec<_> =
         question.qname.as_bytes().map(|label| String::from_utf8_lossy(label).to_ascii_lowercase()).collect();
     let (within, zone) = labels.split_at(labels.len().saturating_sub(2));
-    let Some((zone, directory)) = zones.get_key_value(&zone.join(".")) else {
+    let zone = zone.join(".");
+    let is_parent = zones.keys().any(|own| own.split_once('.').is_some_and(|(_, parent)| parent == zone));
+    let own = zones.get_key_value(&zone);
+    if own.is_none() && !is_parent {
         return forward_or(RCODE::Refused);
+    }
+    let without_records = || error_response(query, RCODE::NoError);
+    if wire::has_later_edns(query) {
+        return without_records().map(wire::with_bad_version).map_or(Action::Ignore, Action::Respond);
+    }
+    // A cache may apply the denial of a name to all names below it (RFC 8020).
+    let Some((zone, directory)) = own else {
+        return without_records().map_or(Action::Ignore, Action::Respond);
     };
 
     let mut response = response_to(&packet);
@@ -104,6 +120,19 @@ pub fn respond(query: &[u8], zones: &Zones, client: Client) -> Action {
         Some(bytes) => Action::Respond(bytes),
         None => reject(RCODE::ServerFailure),
     }
+}
+
+/// Responds as to a known type of which no name has records, because the parser rejects the types that it lacks.
+fn respond_to_unknown_type(query: &[u8], zones: &Zones, client: Client) -> Option<Action> {
+    let place = wire::type_of_question(query)?;
+    let mut known = query.to_vec();
+    known[place.clone()].copy_from_slice(&u16::from(TYPE::HINFO).to_be_bytes());
+    Packet::parse(&known).ok()?;
+    let mut action = respond(&known, zones, client);
+    if let Action::Respond(response) = &mut action {
+        response.get_mut(place.clone())?.copy_from_slice(&query[place]);
+    }
+    Some(action)
 }
 
 /// Returns the response for a query that no upstream server has answered.

@@ -112,7 +112,7 @@ mod tests {
 
     fn instance(job: &str, index: u32, serial: u64) -> Instance {
         let task = Task { serial, address: [10, 0, 0, 1].into(), ports: [].into(), is_healthy: true };
-        Instance { job: job.to_owned(), index, tasks: vec![task] }
+        Instance { job: job.to_owned(), index, user: None, tasks: vec![task] }
     }
 
     #[test]

@@ -9,6 +9,9 @@ mod directory;
 pub mod dns;
 mod feed;
 
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
 pub use directory::{Directory, Instance, Task};
 pub use feed::{Feed, Update};
 use serde::{Deserialize, Serialize};
@@ -18,6 +21,26 @@ pub const SOURCES_ROUTE: &str = "dns-sources";
 
 /// The path of a job server's feed. Its query parameter `after` is the position of the last [`Update`].
 pub const FEED_PATH: &str = "/jobs/v1/discovery";
+
+/// The framework name of a job server without `--framework_name`.
+pub const DEFAULT_NAME: &str = "jobs";
+
+/// `USER._user.ZONE` has the same names as the zone, but only for the jobs of that Unix user.
+pub const USERS_LABEL: &str = "_user";
+
+/// The header of a request for the feed in which an agent reports its [`DeadPorts`], as JSON.
+pub const DEAD_PORTS_HEADER: &str = "mesos-dead-ports";
+
+/// The ports of an agent that should lead to a container, and do not.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeadPorts {
+    /// The agent's address.
+    pub address: IpAddr,
+    /// The ports, which are none if all work.
+    pub ports: BTreeSet<u16>,
+    /// Why the agent cannot repair them.
+    pub reason: String,
+}
 
 /// The job servers of a cluster. Of several with one name, the first counts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -192,7 +192,12 @@ fn zones() -> Zones {
         let [high, low] = index.to_be_bytes();
         let ports = BTreeMap::from([("http".to_owned(), 80)]);
         let task = Task { serial: index.into(), address: [10, 0, high, low].into(), ports, is_healthy: true };
-        directory.apply(Instance { job: "web".to_owned(), index: index.into(), tasks: vec![task] });
+        directory.apply(Instance {
+            job: "web".to_owned(),
+            index: index.into(),
+            user: None,
+            tasks: vec![task],
+        });
     }
     Zones::from([("jobs.mesos".to_owned(), directory)])
 }

@@ -41,7 +41,6 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-checks",
         "mesos-modules",
         "mesos-csi",
-        "mesos-dns",
     ],
     &["mesos-containerizer-api"],
     &[
@@ -52,6 +51,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-resource-provider",
         "mesos-scheduler",
         "mesos-daemon",
+        "mesos-dns",
     ],
     &["mesos-docker", "mesos-driver"],
     &["mesos-master", "mesos-agent", "mesos-job-server", "mesos-jni"],

@@ -1,13 +1,18 @@
 //! Starts the DNS server of `--bridge_network` and `--dns_address`.
 
+use std::process::Command;
 use std::sync::Arc;
 
 use libprocess::Node;
 use libprocess::http::{self, HeaderMap, header};
 use mesos_auth::Credential;
+use mesos_containerizer_api::{BrokenMappings, Helper};
 use mesos_coordination::MasterDetector;
 use mesos_daemon::security::client_of;
-use mesos_dns::{Listener, Options};
+use mesos_discovery::{DEFAULT_NAME, USERS_LABEL, zone_of};
+use mesos_dns::{Listener, Options, Standby};
+use mesos_linux_containerizer::BridgeHost;
+use tokio::sync::watch;
 
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, dns};
@@ -15,10 +20,39 @@ use crate::registration::watch_leader;
 
 const PORT: u16 = 53;
 
+/// Returns the agent's side of the bridge.
+pub(crate) fn bridge_host(
+    node: &Node,
+    flags: &AgentFlags,
+    broken_mappings: watch::Sender<BrokenMappings>,
+) -> BridgeHost {
+    let zone = zone_of(DEFAULT_NAME);
+    BridgeHost {
+        has_ipv6_address: node.address().is_ipv6(),
+        // A team's job must not take a short name from the other teams.
+        domain_of_users: flags.access.is_secure().then(|| format!("{USERS_LABEL}.{zone}")),
+        zone: Some(zone),
+        broken_mappings,
+    }
+}
+
+fn standby(flags: &AgentFlags, helper: &Helper) -> Option<Standby> {
+    let subnet = flags.bridge_network?;
+    let mut command = Command::new(&helper.program);
+    command.args(&helper.arguments).arg(mesos_dns::STANDBY_ARGUMENT).env_clear();
+    Some(Standby {
+        command,
+        containers: flags.runtime_dir.join("containers"),
+        lifetime: flags.recovery_timeout,
+        subnet,
+    })
+}
+
 /// The containerizer must have set up the bridge.
 pub(crate) async fn serve(
     node: &Node,
     flags: &AgentFlags,
+    (helper, broken_mappings): (&Helper, watch::Receiver<BrokenMappings>),
     detector: &dyn MasterDetector,
     credential: Option<&Credential>,
 ) -> Result<(), StartError> {
@@ -43,6 +77,9 @@ pub(crate) async fn serve(
         master: watch_leader(detector),
         client: client_of(node),
         credentials,
+        address: node.address().ip(),
+        broken_mappings,
+        standby: standby(flags, helper),
     };
     mesos_dns::start(node, options).await.map_err(|error| {
         let flag = if Some(error.address) == address { "dns_address" } else { "bridge_network" };

@@ -20,8 +20,9 @@ pub(crate) async fn isolation(
     HostGpus(gpus): HostGpus,
     modules: &[Extension<dyn Isolator>],
     csi_volumes: Option<CsiVolumesHandle>,
+    bridge_host: mesos_linux_containerizer::BridgeHost,
 ) -> Result<Isolation, StartError> {
-    let mut options = IsolationOptions { csi_volumes, gpus, ..options(flags, resources)? };
+    let mut options = IsolationOptions { csi_volumes, gpus, bridge_host, ..options(flags, resources)? };
     let is_module = |name: &str| modules.iter().any(|module| module.module == name.trim());
     let others: Vec<&str> = flags.isolation.split(',').filter(|name| !is_module(name)).collect();
     options.isolation = others.join(",");
@@ -84,6 +85,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         network_cni_config_dir: flags.network_cni_config_dir.clone(),
         network_cni_plugins_dir: flags.network_cni_plugins_dir.clone(),
         bridge_network: flags.bridge_network,
+        bridge_host: Default::default(),
         docker_volume_plugins_dir: flags.docker_volume_plugins_dir.clone(),
         perf_events: flags.perf_events.clone(),
         perf_interval: flags.perf_interval,

@@ -3,6 +3,7 @@
 mod addresses;
 mod clocks;
 mod host;
+mod network;
 mod release_change;
 mod replicas;
 mod resources;
@@ -29,6 +30,7 @@ pub(super) fn cluster(cluster: &Cluster) -> Vec<Finding> {
     findings.extend(replicas::judge(cluster));
     findings.extend(resources::judge(cluster));
     findings.extend(cluster.daemons.iter().flat_map(unreadable_responses));
+    findings.extend(cluster.daemons.iter().flat_map(network::judge));
     findings.extend(cluster.daemons.iter().flat_map(security));
     findings
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
+use crate::USERS_LABEL;
 use crate::directory::{Directory, Instance, Task};
 
 /// The records of a name that exists.
@@ -23,6 +24,19 @@ type Tasks<'a> = Vec<(&'a Instance, &'a Task)>;
 
 /// Looks up the lower-case labels that precede the zone's name. Returns `None` if the name does not exist.
 pub(super) fn lookup<'a>(directory: &'a Directory, labels: &[String]) -> Option<Found<'a>> {
+    match labels {
+        [.., last] if last == USERS_LABEL && labels.len() < 3 && directory.job(last).next().is_none() => {
+            Some(Found::NoRecords)
+        }
+        [name @ .., user, last] if last == USERS_LABEL && !name.is_empty() => {
+            let is_own = |it: &Instance| it.user.as_ref().is_none_or(|own| own.eq_ignore_ascii_case(user));
+            directory.job(name.last()?).all(is_own).then(|| lookup_in_all_jobs(directory, name))?
+        }
+        _ => lookup_in_all_jobs(directory, labels),
+    }
+}
+
+fn lookup_in_all_jobs<'a>(directory: &'a Directory, labels: &[String]) -> Option<Found<'a>> {
     let is_protocol = |label: &str| label == "_tcp" || label == "_udp";
     match labels {
         [] => Some(Found::NoRecords),

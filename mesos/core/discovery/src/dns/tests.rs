@@ -13,7 +13,12 @@ fn task(serial: u64, address: &str, is_healthy: bool) -> Task {
 }
 
 fn zones() -> Zones {
-    let instance = |job: &str, index, tasks| Instance { job: job.to_owned(), index, tasks };
+    let instance = |job: &str, index, tasks| Instance {
+        job: job.to_owned(),
+        index,
+        user: Some("Ann".to_owned()),
+        tasks,
+    };
     let mut instances = vec![
         instance("Web", 0, vec![task(1, "10.0.0.1", true), task(4, "10.0.0.4", false)]),
         instance("Web", 1, vec![task(2, "10.0.0.2", true)]),
@@ -93,10 +98,44 @@ fn order_rotates_and_loopback_becomes_the_address_of_the_host() {
 
 #[test]
 fn other_names_are_forwarded_only_for_local_clients() {
-    for name in ["example.org", "web.marathon.mesos", "mesos", ""] {
+    for name in ["example.org", "web.marathon.mesos", ""] {
         assert_eq!(respond(&query(name, TYPE::A), &zones(), CLIENT), Action::Forward, "{name}");
         assert_eq!(resolve(name, TYPE::A, Client { may_recurse: false, ..CLIENT }).0, RCODE::Refused);
     }
+}
+
+#[test]
+fn domain_of_a_user_has_only_that_users_jobs() {
+    assert_eq!(resolve("1.web.ann._user.jobs.mesos", TYPE::A, CLIENT).1, "10.0.0.2");
+    for name in ["web.bob._user.jobs.mesos", "_http._tcp.web.bob._user.jobs.mesos"] {
+        assert_eq!(resolve(name, TYPE::A, CLIENT).0, RCODE::NameError, "{name}");
+    }
+}
+
+#[test]
+fn name_that_exists_is_never_denied() {
+    for name in ["mesos", "_user.jobs.mesos", "ann._user.jobs.mesos"] {
+        assert_eq!(resolve(name, TYPE::A, CLIENT), (RCODE::NoError, String::new()), "{name}");
+    }
+    const SSHFP: u8 = 44;
+    let mut unknown = query("web.jobs.mesos", TYPE::A);
+    let kind = unknown.len() - 3;
+    unknown[kind] = SSHFP;
+    let Action::Respond(response) = respond(&unknown, &zones(), CLIENT) else { panic!("no response") };
+    assert_eq!((response[3] & 0xf, response[7], response[kind]), (RCODE::NoError as u8, 0, SSHFP));
+}
+
+#[test]
+fn later_version_of_edns_is_refused() {
+    let bytes = query("web.jobs.mesos", TYPE::A);
+    let mut packet = Packet::parse(&bytes).unwrap();
+    *packet.opt_mut() = Some(OPT { opt_codes: Vec::new(), udp_packet_size: 512, version: 0 });
+    let mut bytes = packet.build_bytes_vec().unwrap();
+    let version = bytes.len() - 5;
+    bytes[version] = 1;
+    let Action::Respond(response) = respond(&bytes, &zones(), CLIENT) else { panic!("no response") };
+    // The upper bits of the code precede the version, and BADVERS is 16.
+    assert_eq!((response[3] & 0xf, &response[version - 1..=version]), (0, &[1, 0][..]));
 }
 
 #[test]

@@ -85,6 +85,12 @@ pub(crate) struct Metrics {
     pub(crate) unreachable_agents: Option<f64>,
     #[serde(rename = "slave/registered")]
     pub(crate) registered: Option<f64>,
+    #[serde(rename = "bridge/broken_ports", default)]
+    pub(crate) broken_ports: f64,
+    #[serde(rename = "dns/consecutive_forward_failures", default)]
+    pub(crate) dns_failures: f64,
+    #[serde(rename = "dns/stale_zones", default)]
+    pub(crate) stale_zones: f64,
 }
 
 impl Daemon {

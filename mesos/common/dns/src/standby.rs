@@ -1,0 +1,131 @@
+//! A process that answers the containers while their agent is down.
+//!
+//! It inherits the agent's sockets, so no query is lost in between, and does nothing while an agent holds the lock
+//! file. It exits once the next agent serves, the runtime directory has no containers, or its time is up.
+
+use std::ffi::OsString;
+use std::fs::File;
+use std::io;
+use std::net::SocketAddr;
+use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
+use std::sync::Arc;
+use std::time::Duration;
+
+use mesos_containerizer_api::Bridge;
+use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep};
+
+use crate::Listener;
+use crate::server::{Server, Sockets};
+use crate::store::Store;
+use crate::upstream::Upstream;
+
+/// The argument with which a program's container helper is the standby.
+pub const STANDBY_ARGUMENT: &str = "--dns-standby";
+
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
+const DRAIN_TIME: Duration = Duration::from_millis(100);
+
+/// How to start the standby.
+pub struct Standby {
+    /// A command that calls [`standby_main`] with the arguments that are added to it.
+    pub command: Command,
+    /// The directory with an entry for each container.
+    pub containers: PathBuf,
+    /// How long containers outlive their agent.
+    pub lifetime: Duration,
+    /// The subnet of the containers.
+    pub subnet: Bridge,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Settings {
+    own: Vec<SocketAddr>,
+    copy: PathBuf,
+    resolver_file: PathBuf,
+    containers: PathBuf,
+    lifetime: Duration,
+    subnet: String,
+}
+
+/// The standby takes over when this is dropped, or its process ends.
+pub(crate) struct Presence {
+    _pipe: io::PipeWriter,
+    _lock: File,
+}
+
+fn lock_file(copy: &Path) -> PathBuf {
+    copy.with_extension("lock")
+}
+
+impl Standby {
+    /// `own` starts with the address of `sockets`.
+    pub(crate) fn start(
+        self,
+        sockets: &Sockets,
+        own: Vec<SocketAddr>,
+        copy: PathBuf,
+        resolver_file: PathBuf,
+    ) -> io::Result<Presence> {
+        let Self { mut command, containers, lifetime, subnet } = self;
+        let subnet = subnet.to_string();
+        let lock = File::create(lock_file(&copy))?;
+        lock.lock_shared()?;
+        let (reader, pipe) = io::pipe()?;
+        command.arg(serde_json::to_string(&Settings {
+            own,
+            copy,
+            resolver_file,
+            containers,
+            lifetime,
+            subnet,
+        })?);
+        command.stdin(reader).process_group(0);
+        command.stdout(OwnedFd::from(sockets.datagrams.try_clone()?));
+        command.stderr(OwnedFd::from(sockets.connections.try_clone()?));
+        // The runtime reaps it.
+        tokio::process::Command::from(command).spawn()?;
+        Ok(Presence { _pipe: pipe, _lock: lock })
+    }
+}
+
+/// Runs the standby. Its standard output and error are the sockets, so it reports nothing but its exit status.
+#[must_use]
+pub fn standby_main(arguments: &[OsString]) -> ExitCode {
+    let run = || {
+        let text = arguments.first().and_then(|it| it.to_str()).unwrap_or_default();
+        let settings: Settings = serde_json::from_str(text)?;
+        io::copy(&mut io::stdin(), &mut io::sink())?;
+        tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(serve(settings))
+    };
+    run().map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS)
+}
+
+async fn serve(settings: Settings) -> io::Result<()> {
+    let Settings { own, copy, resolver_file, containers, lifetime, subnet } = settings;
+    let subnet: Bridge = subnet.parse().map_err(io::Error::other)?;
+    let has_containers = || std::fs::read_dir(&containers).is_ok_and(|mut entries| entries.next().is_some());
+    let has_agent = || File::open(lock_file(&copy)).is_ok_and(|file| file.try_lock().is_err());
+    if !has_containers() {
+        return Ok(());
+    }
+    let sockets = Sockets {
+        datagrams: io::stdout().as_fd().try_clone_to_owned()?.into(),
+        connections: io::stderr().as_fd().try_clone_to_owned()?.into(),
+    };
+    let address = *own.first().ok_or(io::ErrorKind::InvalidInput)?;
+    let listener = Listener { address, is_container: Arc::new(move |client| subnet.contains(client)) };
+    let (store, upstream) = (Store::open(copy.clone()).await, Upstream::new(resolver_file, own));
+    tokio::spawn(Server::new(sockets, listener, store.into(), upstream.into(), Arc::default())?.run());
+    let started = Instant::now();
+    loop {
+        sleep(CHECK_INTERVAL).await;
+        if has_agent() || !has_containers() || started.elapsed() > lifetime {
+            sleep(DRAIN_TIME).await;
+            return Ok(());
+        }
+    }
+}
