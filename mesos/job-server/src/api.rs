@@ -11,6 +11,7 @@ use mesos_daemon::operations::{GET, POST, get_json, post_json};
 use mesos_daemon::requests::{self, Audit};
 use mesos_daemon::security::effective_flags;
 use mesos_daemon::webui;
+use mesos_discovery::DEAD_PORTS_HEADER;
 use mesos_jobs::spec::FILE_BYTES_MAX;
 use mesos_jobs::view::{Endpoint, Status};
 use mesos_jobs::{Change, Error, ErrorCode, Permission, Scheduler, Spec, Volumes};
@@ -146,7 +147,10 @@ impl Api {
             return Err(error(ErrorCode::Forbidden, text));
         }
         let position = request.query.get("after").unwrap_or_default().to_owned();
-        let update = self.server.discovery(position).await;
+        let report = request.header(DEAD_PORTS_HEADER).map(serde_json::from_str).transpose();
+        let report =
+            report.map_err(|cause| Response::bad_request(format!("invalid {DEAD_PORTS_HEADER}: {cause}")))?;
+        let update = self.server.discovery(position, report).await;
         update.map(Response::json).map_err(|rejection| reject(&request, rejection))
     }
 

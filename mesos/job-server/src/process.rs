@@ -178,6 +178,15 @@ impl ServerProcess {
         stored
     }
 
+    pub(crate) fn report_dead_ports(&mut self, cx: &mut Context<Self>, report: mesos_discovery::DeadPorts) {
+        if let Role::Leader(leader) = &mut self.role
+            && leader.scheduler.is_affected_by(&report)
+        {
+            leader.scheduler.handle(Event::DeadPorts(report), cx.now());
+            leader.step_by(cx.now() + BATCH_DELAY, cx);
+        }
+    }
+
     fn event(&mut self, cx: &mut Context<Self>, origin: Origin, event: Event) {
         let Role::Leader(leader) = &mut self.role else { return };
         if origin.term == self.term && origin.generation.is_none_or(|it| it == leader.generation) {

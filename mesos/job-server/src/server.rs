@@ -175,9 +175,18 @@ impl Server {
     }
 
     /// Returns the changes of the DNS records after a position, as JSON. Without any, it waits up to 20 seconds.
-    pub(crate) async fn discovery(&self, position: String) -> Result<Bytes, Rejection> {
+    pub(crate) async fn discovery(
+        &self,
+        position: String,
+        report: Option<mesos_discovery::DeadPorts>,
+    ) -> Result<Bytes, Rejection> {
         let after = position.clone();
-        let changed = self.pid.ask(move |server, _cx| Ok(server.publisher()?.wait(&after)));
+        let changed = self.pid.ask(move |server, cx| {
+            if let Some(report) = report {
+                server.report_dead_ports(cx, report);
+            }
+            Ok(server.publisher()?.wait(&after))
+        });
         // If the leader stops meanwhile, the next request says so.
         let _ = changed.await.unwrap_or(Err(Rejection::Standby(None)))?.await;
         let read = self.pid.ask(move |server, _cx| server.publisher()?.read(&position));

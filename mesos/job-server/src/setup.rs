@@ -66,6 +66,7 @@ impl Flags {
     /// Fails if a flag, variable or file is invalid.
     pub fn node(&self) -> io::Result<NodeBuilder> {
         let node = DaemonNode {
+            transport: mesos_daemon::security::Transport::Configured,
             role: Role::Framework,
             network: &self.network,
             port: self.port,

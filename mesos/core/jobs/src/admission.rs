@@ -2,6 +2,7 @@
 
 mod actions;
 mod other_jobs;
+mod owners;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -88,6 +89,7 @@ impl Scheduler {
     ) -> Result<Arc<Spec>, Error> {
         if let Change::Apply { spec, volumes } = change {
             let spec = self.complete_file(name, spec, allowed)?;
+            self.check_owner(&spec, allowed)?;
             self.check_definition(&spec, *volumes, None, allowed)?;
             return Ok(spec);
         }
@@ -121,6 +123,7 @@ impl Scheduler {
     ) -> Result<(), Error> {
         self.check_volumes(spec, volumes)?;
         self.check_limits(spec)?;
+        self.check_share(spec, stored.is_none(), allowed)?;
         let check = |rule: &dyn Fn(&Spec) -> Result<(), Error>, exempt: Option<&Job>| match rule(spec) {
             Err(_) if exempt.is_some_and(|job| rule(job.spec()).is_err()) => Ok(()),
             verdict => verdict,

@@ -132,6 +132,10 @@ impl Scheduler {
             // The first job makes the server register, and its predecessor may have disconnected by now.
             self.verify_log();
         }
+        if matches!(change, Change::Apply { .. }) {
+            let users = self.inherited_users(name).into_iter();
+            self.approved_claims.extend(users.map(|user| (name.to_owned(), user)));
+        }
         let serial = self.serial_of_decision(now);
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         let mut run = None;

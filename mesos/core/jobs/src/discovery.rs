@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use mesos_discovery as records;
+use mesos_discovery::{self as records, DeadPorts};
+use stout::Time;
 
 use crate::instance::Key;
 use crate::job::Job;
@@ -27,11 +28,12 @@ fn record(task: &Task, is_healthy: bool) -> Option<records::Task> {
     Some(records::Task { serial, address: task.address.parse().ok()?, ports: task.ports.clone(), is_healthy })
 }
 
-fn instance(job: &str, key: Key, tasks: &[Task]) -> Option<records::Instance> {
-    let tasks = tasks.iter().filter_map(|task| record(task, task.is_healthy()));
+fn instance(job: &str, user: Option<&String>, key: Key, tasks: &[Task]) -> Option<records::Instance> {
+    let tasks = tasks.iter().filter_map(|task| record(task, task.is_discoverable()));
     (key.run == 0).then(|| records::Instance {
         job: job.to_owned(),
         index: key.index,
+        user: user.cloned(),
         tasks: tasks.collect(),
     })
 }
@@ -40,11 +42,39 @@ impl Job {
     /// Returns the tasks that should get clients.
     pub(crate) fn discoverable_tasks(&self) -> impl Iterator<Item = (Key, &Task)> {
         let all = self.instances.iter().flat_map(|(key, it)| it.tasks.iter().map(|task| (*key, task)));
-        all.filter(|(_, task)| task.is_healthy() && !task.address.is_empty())
+        all.filter(|(_, task)| task.is_discoverable() && !task.address.is_empty())
     }
 }
 
 impl Scheduler {
+    /// Returns whether an agent's report can change anything. Agents repeat it with each request.
+    pub fn is_affected_by(&self, report: &DeadPorts) -> bool {
+        !report.ports.is_empty() || self.agents_with_dead_ports.contains(&report.address)
+    }
+
+    /// Takes the tasks behind these ports out of discovery, and returns the agent's other tasks to it.
+    pub(crate) fn set_dead_ports(&mut self, report: &DeadPorts, now: Time) {
+        if report.ports.is_empty() {
+            self.agents_with_dead_ports.remove(&report.address);
+        } else {
+            self.agents_with_dead_ports.insert(report.address);
+        }
+        let address = report.address.to_string();
+        for (name, job) in &mut self.state.jobs {
+            for task in job.tasks_mut().filter(|task| task.address == address) {
+                let port = task.ports.values().find(|port| report.ports.contains(port));
+                let problem = port
+                    .map(|port| format!("port {port} of its agent does not lead to it: {}", report.reason));
+                if task.dead_port != problem {
+                    task.dead_port = problem;
+                    // The records and the files follow the entries of the log.
+                    task.edit();
+                    self.agenda.wake(name, now);
+                }
+            }
+        }
+    }
+
     pub(crate) fn discovery(&mut self, entry: &Entry) -> Discovery {
         if self.verification != Verification::Done {
             return Discovery::Unverified;
@@ -54,8 +84,14 @@ impl Scheduler {
         }
         let mut changed = Vec::new();
         for (job, instances) in entry.instances() {
+            let user = self.state.jobs.get(job).and_then(|job| job.spec().user.as_ref());
             for (key, stored) in instances {
-                changed.extend(instance(job, *key, stored.as_ref().map_or(&[], |stored| &stored.tasks)));
+                changed.extend(instance(
+                    job,
+                    user,
+                    *key,
+                    stored.as_ref().map_or(&[], |stored| &stored.tasks),
+                ));
             }
         }
         Discovery::Changes(changed)
@@ -64,7 +100,11 @@ impl Scheduler {
     fn all_records(&self) -> Vec<records::Instance> {
         let mut all = Vec::new();
         for (name, job) in &self.state.jobs {
-            all.extend(job.instances.iter().filter_map(|(key, stored)| instance(name, *key, &stored.tasks)));
+            all.extend(
+                job.instances.iter().filter_map(|(key, stored)| {
+                    instance(name, job.spec().user.as_ref(), *key, &stored.tasks)
+                }),
+            );
         }
         // Services keep their names while the operator applies the files of a lost log again.
         for (name, tasks) in &self.unclaimed {
@@ -76,6 +116,7 @@ impl Scheduler {
             all.extend(by_index.into_iter().map(|(index, tasks)| records::Instance {
                 job: name.clone(),
                 index,
+                user: None,
                 tasks,
             }));
         }

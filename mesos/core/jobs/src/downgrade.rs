@@ -43,9 +43,15 @@ impl Spec {
         earlier.find(|release| self.keys_after(*release).is_empty()).unwrap_or(Release::V0_1_3)
     }
 
+    fn shares_a_port(&self) -> bool {
+        let mut numbers = std::collections::BTreeSet::new();
+        self.ports.values().any(|port| port.host != 0 && !numbers.insert(port.host))
+    }
+
     fn keys_of_0_1_3(&self) -> Vec<&'static str> {
         let of_server = used([
             ("edition = 2", self.has_oci_images()),
+            ("one port for TCP and UDP", self.shares_a_port()),
             ("priority", self.priority != 0),
             ("update.stop_first", self.update.stop_first),
             ("a check's args", self.probes().any(|(_, probe)| !probe.args.is_empty())),

@@ -267,7 +267,12 @@ impl Claim {
     fn add_ports(&mut self, left: &mut Resources, request: &Request<'_>) -> Result<(), Misfit> {
         let (any, fixed): (Vec<_>, Vec<_>) = request.spec.ports.iter().partition(|(_, port)| port.host == 0);
         for (name, port) in fixed {
-            self.add_port(left, name, port.host, request)?;
+            // One number can serve both protocols.
+            if self.ports.values().any(|taken| *taken == port.host) {
+                self.ports.insert(name.clone(), port.host);
+            } else {
+                self.add_port(left, name, port.host, request)?;
+            }
         }
         let mut unassigned = Vec::new();
         for (name, _) in any {

@@ -181,12 +181,13 @@ impl Job {
         self.header.goal == Goal::Remove && !self.header.is_purged && self.tasks().next().is_none()
     }
 
-    /// Forgets everything but the locations of the local volumes, so that a later job of the same name finds the
+    /// Forgets everything but the owner and the locations of the local volumes, so that a later job of the same name finds the
     /// same data.
     pub(crate) fn purge(&mut self, now: Time) {
         let spec = self.spec();
         let spec = Spec {
             name: spec.name.clone(),
+            user: spec.user.clone(),
             role: spec.role.clone(),
             volumes: spec.local_volumes().cloned().collect(),
             ..Spec::default()

@@ -1,4 +1,5 @@
-//! What remains of a purged job: the locations of its volumes, until they are destroyed.
+//! What remains of a purged job: the locations of its volumes, until they are destroyed, and its owner,
+//! while the files of other jobs use its name.
 
 use std::time::Duration;
 
@@ -106,12 +107,15 @@ impl Scheduler {
     fn store_purged_jobs(&mut self, changed: Vec<String>, entry: &mut Entry) {
         let mut forgotten = Vec::new();
         for name in changed {
-            match self.state.jobs.get_mut(&name).filter(|job| job.header.is_purged) {
-                Some(job) if job.instances.is_empty() => forgotten.push(name),
-                Some(job) => entry.add_changes(&name, job),
-                None => {}
+            let is_referenced = self.is_referenced(&name);
+            let purged = self.state.jobs.get_mut(&name).filter(|job| job.header.is_purged);
+            if let Some(job) = purged.filter(|job| is_referenced || !job.instances.is_empty()) {
+                entry.add_changes(&name, job);
             }
         }
+        let empty =
+            self.state.jobs.iter().filter(|(_, job)| job.header.is_purged && job.instances.is_empty());
+        forgotten.extend(empty.map(|(name, _)| name).filter(|name| !self.is_referenced(name)).cloned());
         let remembered =
             self.state.jobs.iter().filter(|(_, job)| job.header.is_purged && !job.instances.is_empty());
         let mut by_age: Vec<_> = remembered.map(|(name, job)| (job.header.scheduled_until, name)).collect();

@@ -69,6 +69,12 @@ impl Quotas {
         self.roles.is_empty()
     }
 
+    /// Returns the highest of a role and its ancestors that has a limit.
+    pub(crate) fn limited_ancestor<'a>(&self, role: &'a str) -> Option<&'a str> {
+        let mut ancestors = role.match_indices('/').map(|(end, _)| &role[..end]).chain([role]);
+        ancestors.find(|it| self.roles.get(*it).is_some_and(|quota| !quota.remaining_limits.is_empty()))
+    }
+
     /// Returns why a role would not be offered some unreserved resources.
     pub(crate) fn obstacle(&self, role: &str, needs: Amounts, outlook: Outlook) -> Option<Misfit> {
         let own = self.roles.get(role)?;

@@ -294,10 +294,21 @@ impl Scheduler {
         }
     }
 
+    /// A job may have been applied before the tasks were known. On a cluster with principals, those of another user may
+    /// be another team's.
+    fn may_claim(&self, name: &str) -> bool {
+        let Some(job) = self.state.job(name) else { return false };
+        let is_own = |user: String| {
+            job.header.versions().any(|version| version.spec.user.as_ref() == Some(&user))
+                || self.approved_claims.contains(&(name.to_owned(), user))
+        };
+        self.framework.principal.is_none() || self.inherited_users(name).into_iter().all(is_own)
+    }
+
     /// Hands the inherited tasks to the jobs that exist.
     pub(crate) fn claim_tasks(&mut self, now: Time) {
-        let claimed: Vec<_> =
-            self.unclaimed.extract_if(.., |name, _| self.state.job(name).is_some()).collect();
+        let names: Vec<_> = self.unclaimed.keys().filter(|name| self.may_claim(name)).cloned().collect();
+        let claimed: Vec<_> = names.iter().filter_map(|name| self.unclaimed.remove_entry(name)).collect();
         let hold = self.hold();
         for (name, tasks) in claimed {
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };

@@ -28,6 +28,7 @@ use crate::quota::Charge;
 use crate::reconciliation::Reconciliation;
 use crate::recovery::Verification;
 use crate::room::HeldRoom;
+use crate::spec::Spec;
 use crate::state::{Entry, Record, State};
 use crate::step::Step;
 use crate::stranded::Stranded;
@@ -68,6 +69,8 @@ pub enum Event {
     Message(ExecutorId, Vec<u8>),
     /// The response to [`Effect::ReadInventory`].
     Inventory(Result<Box<ClusterView>, InventoryError>),
+    /// An agent reports which of its mapped ports do not work.
+    DeadPorts(mesos_discovery::DeadPorts),
 }
 
 /// An action for the caller of [`Scheduler::advance`].
@@ -152,6 +155,9 @@ pub struct Scheduler {
     pub(crate) unlisted_since: BTreeMap<String, Time>,
     /// Whether DNS records have changed that no entry shows.
     pub(crate) must_publish_all: bool,
+    /// Each job whose file was applied by a caller who may manage its inherited tasks of this user.
+    pub(crate) approved_claims: BTreeSet<(String, String)>,
+    pub(crate) agents_with_dead_ports: BTreeSet<std::net::IpAddr>,
     /// Collects the effects of events until the next step.
     pub(crate) step: Step,
     /// Whether the replayed log must be replaced by a snapshot.
@@ -220,6 +226,8 @@ impl Scheduler {
             roles_awaiting_agents: BTreeSet::new(),
             unlisted_since: BTreeMap::new(),
             must_publish_all: false,
+            approved_claims: BTreeSet::new(),
+            agents_with_dead_ports: BTreeSet::new(),
             step: Step::default(),
             offers: Vec::new(),
             offered_agents: BTreeSet::new(),
@@ -245,6 +253,7 @@ impl Scheduler {
             Event::Update(status) => self.update(*status, now),
             Event::Message(executor, data) => self.receive_report(&executor.value, &data, now),
             Event::Inventory(response) => self.receive_inventory(response, now),
+            Event::DeadPorts(report) => self.set_dead_ports(&report, now),
         }
     }
 
@@ -456,11 +465,17 @@ impl Scheduler {
     /// Requests a new list of agents if the verdict on a change depends on one, and returns whether it does. Wait for
     /// [`has_agents_since`](Self::has_agents_since) before the change.
     pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
-        let is_needed = self.state.jobs.get(name).is_some_and(|job| match change {
-            Change::Apply { spec, .. } => job.header.is_purged || !spec.required_features().is_empty(),
-            Change::Rollback { .. } | Change::Pin { .. } => true,
+        let job = self.state.jobs.get(name);
+        let is_needed = match change {
+            Change::Apply { spec, .. } => {
+                job.is_some_and(|job| job.header.is_purged || !spec.required_features().is_empty())
+                    || self.may_exceed_share(spec)
+            }
+            Change::Scale { count } => job
+                .is_some_and(|job| self.may_exceed_share(&Spec { count: *count, ..Spec::clone(job.spec()) })),
+            Change::Rollback { .. } | Change::Pin { .. } => job.is_some(),
             _ => false,
-        });
+        };
         if is_needed {
             self.inventory.require_since(now);
         }

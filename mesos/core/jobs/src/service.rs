@@ -206,8 +206,10 @@ impl Job {
     /// Returns whether a service lacks healthy instances, or has one that keeps crashing or cannot be updated.
     pub(crate) fn is_degraded(&self) -> bool {
         let is_crashing = |instance: &Instance| {
-            let has_failing_sidecar = instance.running_tasks().any(|task| !task.failing_sidecars.is_empty());
-            instance.failures >= CRASH_LOOP_FAILURES || has_failing_sidecar
+            let is_impaired = instance
+                .running_tasks()
+                .any(|task| !task.failing_sidecars.is_empty() || task.dead_port.is_some());
+            instance.failures >= CRASH_LOOP_FAILURES || is_impaired
         };
         self.healthy() < self.count() as usize
             || self.wanted_instances().any(|it| is_crashing(it) || it.lacks_room)

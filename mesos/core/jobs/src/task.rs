@@ -117,6 +117,9 @@ pub(crate) struct Task {
     /// Why its latest health check failed.
     #[serde(skip)]
     pub(crate) health_error: Option<String>,
+    /// Why clients cannot reach it, as its agent has reported.
+    #[serde(skip)]
+    pub(crate) dead_port: Option<String>,
     /// Whether its latest readiness check has passed.
     #[serde(skip)]
     pub(crate) is_ready: bool,
@@ -205,10 +208,17 @@ impl Task {
         !self.is_stopping() && (self.is_healthy() || has_just_lapsed || self.unconfirmed_since.is_some())
     }
 
-    /// Returns what is wrong with its files or its sidecars.
+    /// Returns whether it should get clients.
+    pub(crate) fn is_discoverable(&self) -> bool {
+        self.is_healthy() && self.dead_port.is_none()
+    }
+
+    /// Returns what is wrong with its ports, its files or its sidecars.
     pub(crate) fn problem(&self) -> Option<String> {
         let of_sidecar = |(name, cause)| format!("sidecar '{name}' is restarting: {cause}");
-        self.file_error()
+        self.dead_port
+            .as_deref()
+            .or(self.file_error())
             .map(str::to_owned)
             .or_else(|| self.failing_sidecars.first_key_value().map(of_sidecar))
     }

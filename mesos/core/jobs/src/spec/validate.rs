@@ -212,7 +212,8 @@ impl Spec {
         for (name, port) in &self.ports {
             let field = &format!("ports.{name}");
             require(is_name(name), field, NAME)?;
-            require(port.host == 0 || on_agent.insert(port.host), field, "has the number of another port")?;
+            let is_unique = port.host == 0 || on_agent.insert((port.host, port.protocol));
+            require(is_unique, field, "has the number of another port")?;
             let is_private = self.network == Network::Bridge;
             require(
                 port.container.is_none() || is_private,

@@ -67,3 +67,35 @@ fn change_of_one_job_advances_no_other() {
     harness.end_task("job.0.1", TaskState::TaskFailed).run(10);
     assert_eq!(Vec::from_iter(&harness.advanced), ["job"]);
 }
+
+#[test]
+fn task_behind_a_dead_port_leaves_discovery_and_keeps_running() {
+    let mut harness = Harness::new(&["10.0.0.1"]);
+    harness.apply("command = 'a'; count = 2; ports.http = 0").run(15);
+    let (before, tasks) = (records(&harness), harness.tasks());
+    let report = |ports: &[u16]| {
+        let ports = ports.iter().copied().collect();
+        Event::DeadPorts(mesos_discovery::DeadPorts {
+            address: [10, 0, 0, 1].into(),
+            ports,
+            reason: "no rule".into(),
+        })
+    };
+    harness.send(report(&[1002])).run(100);
+    assert_eq!(records(&harness), before[..1]);
+    assert_eq!(harness.scheduler.endpoints(None, None, &|_| true).unwrap().len(), 1);
+    assert_eq!(harness.state(), mesos_jobs::view::JobState::Degraded);
+    assert!(harness.status().instances[1].reason.as_ref().unwrap().ends_with("no rule"));
+    harness.send(report(&[])).run(1);
+    assert_eq!((records(&harness), harness.tasks()), (before, tasks));
+}
+
+#[test]
+fn one_port_serves_tcp_and_udp() {
+    let mut harness = Harness::new(&["10.0.0.1"]);
+    let ports = "ports.a = { container = 53, host = 1005 }; ports.b = { container = 53, host = 1005, protocol = 'udp' }";
+    harness.apply(&format!("command = 'a'; network = 'bridge'; {ports}")).run(15);
+    let mappings = &harness.launches()[0].container.as_ref().unwrap().network_infos[0].port_mappings;
+    let mappings: Vec<_> = mappings.iter().map(|it| (it.host_port, it.protocol())).collect();
+    assert_eq!(mappings, [(1005, "tcp"), (1005, "udp")]);
+}

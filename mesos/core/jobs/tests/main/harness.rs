@@ -77,6 +77,15 @@ impl Harness {
         self.scheduler.change(name, change, &|_| true, self.cluster.now).map(drop)
     }
 
+    /// Applies a job as a member of the team that has this user.
+    pub(crate) fn apply_as(&mut self, user: &str, name: &str, lines: &str) -> Result<(), Error> {
+        self.due = self.now();
+        let change = Change::apply(named_spec(name, &format!("user = '{user}'; {lines}")));
+        self.scheduler
+            .change(name, change, &|spec| spec.user.as_deref() == Some(user), self.cluster.now)
+            .map(drop)
+    }
+
     pub(crate) fn status(&self) -> Status {
         self.scheduler.status("job", &|_| true, self.now()).unwrap()
     }

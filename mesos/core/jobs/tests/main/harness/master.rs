@@ -108,6 +108,8 @@ pub(crate) struct Model {
     completed: Vec<(TaskInfo, TaskState)>,
     /// The final state and the time of every task that has ended.
     pub(crate) ends: BTreeMap<String, (TaskState, Time)>,
+    /// Whether it is older than release 0.1.3.
+    pub(crate) lacks_directory: bool,
     pub(crate) launches: Vec<(i64, TaskInfo)>,
     pub(crate) groups: Vec<LaunchGroup>,
     /// The messages to executors.
@@ -499,7 +501,10 @@ impl Model {
         } else if self.lacks_inventory {
             Err(InventoryError::Unsupported("404".to_owned()))
         } else {
-            Ok(Box::new(ClusterView { state: self.inventory(scope), directory: Some(self.directory()) }))
+            Ok(Box::new(ClusterView {
+                state: self.inventory(scope),
+                directory: (!self.lacks_directory).then(|| self.directory()),
+            }))
         };
         self.events.push_back(Event::Inventory(response));
     }
@@ -610,6 +615,7 @@ fn listed(info: &TaskInfo, state: TaskState) -> Task {
         resources: info.resources.clone(),
         labels: info.labels.clone(),
         discovery: info.discovery.clone(),
+        user: info.command.as_ref().and_then(|command| command.user.clone()),
         ..Task::default()
     }
 }

@@ -1,0 +1,107 @@
+//! The checks that keep the names and the capacity of a server from one team's use against another.
+
+use super::{DEFINITION_BYTES_MAX, JOBS_MAX, Permission};
+use crate::error::Error;
+use crate::job::Job;
+use crate::scheduler::Scheduler;
+use crate::spec::{INSTANCES_MAX, Problem, Spec};
+
+/// What jobs use of each of the server's limits.
+#[derive(Clone, Copy, Default)]
+struct Usage {
+    jobs: usize,
+    instances: usize,
+    bytes: usize,
+}
+
+impl Usage {
+    fn of<'a>(jobs: impl Iterator<Item = &'a Job>) -> Self {
+        jobs.fold(Self::default(), |sum, job| Self {
+            jobs: sum.jobs + 1,
+            instances: sum.instances + job.count() as usize,
+            bytes: sum.bytes + job.header.versions().map(|version| version.bytes).sum::<usize>(),
+        })
+    }
+}
+
+impl Scheduler {
+    /// A name stays with its owner while it has tasks of a lost log, volumes, or jobs whose files use it.
+    pub(super) fn check_owner(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        let purged = self.state.jobs.get(&spec.name).filter(|job| job.header.is_purged);
+        let is_kept = |job: &&Job| job.is_purged_with_volumes() || self.is_referenced(&spec.name);
+        let has_foreign_remains = purged.filter(is_kept).is_some_and(|job| {
+            // An earlier release has kept only the role.
+            let user = job.spec().user.clone().or(spec.user.clone());
+            !allowed(&Spec { user, ..Spec::clone(job.spec()) })
+        });
+        let mut users = self.inherited_users(&spec.name).into_iter();
+        if has_foreign_remains || users.any(|user| !allowed(&Spec { user: Some(user), ..spec.clone() })) {
+            let text =
+                "belongs to an earlier job that you may not manage, whose tasks, volumes or clients remain";
+            return Err(Error::Field(Problem::new("name", text)));
+        }
+        Ok(())
+    }
+
+    /// Returns the users of a name's live tasks that no job has claimed.
+    pub(crate) fn inherited_users(&self, name: &str) -> std::collections::BTreeSet<String> {
+        let inherited = self.unclaimed.get(name).into_iter().flat_map(|tasks| tasks.values());
+        inherited.filter(|found| found.is_live()).filter_map(|found| found.user.clone()).collect()
+    }
+
+    pub(crate) fn is_referenced(&self, name: &str) -> bool {
+        self.agenda.users_of(name).any(|user| user != name)
+    }
+
+    /// A role with a quota limit gets at most half of what the other roles leave of each limit of the server.
+    pub(super) fn check_share(
+        &self,
+        spec: &Spec,
+        is_new_file: bool,
+        allowed: Permission<'_>,
+    ) -> Result<(), Error> {
+        let Some(team) = self.inventory.quotas.limited_ancestor(&spec.role) else { return Ok(()) };
+        let is_administrator = || allowed(&Spec { user: Some("root".to_owned()), ..spec.clone() });
+        match self.exceeded_share(spec, team, is_new_file).filter(|_| !is_administrator()) {
+            Some((what, most)) => Err(Error::Invalid(format!(
+                "role '{team}' has a quota limit, so it can have at most {most} {what}: half of what the other roles leave"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns whether the verdict on a definition depends on the quotas.
+    pub(crate) fn may_exceed_share(&self, spec: &Spec) -> bool {
+        let team = spec.role.split('/').next().unwrap_or_default();
+        self.exceeded_share(spec, team, true).is_some()
+    }
+
+    /// What a job already has is never too much.
+    fn exceeded_share(&self, spec: &Spec, team: &str, is_new_file: bool) -> Option<(&'static str, usize)> {
+        let is_own = |job: &&Job| {
+            job.spec().role.strip_prefix(team).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        };
+        let own = Usage::of(self.state.live_jobs().filter(is_own));
+        let others = Usage::of(self.state.live_jobs().filter(|job| !is_own(job)));
+        let before = Usage::of(self.state.job(&spec.name).filter(is_own).into_iter());
+        let instances = own.instances - before.instances + spec.count as usize;
+        let growing = [
+            (before.jobs == 0).then_some(("jobs", own.jobs + 1, JOBS_MAX.saturating_sub(others.jobs))),
+            (instances > own.instances).then_some((
+                "instances",
+                instances,
+                (INSTANCES_MAX as usize).saturating_sub(others.instances),
+            )),
+            is_new_file.then_some((
+                "bytes of job files",
+                own.bytes - before.bytes,
+                DEFINITION_BYTES_MAX.saturating_sub(others.bytes),
+            )),
+        ];
+        growing
+            .into_iter()
+            .flatten()
+            .find(|(_, used, left)| *used > left / 2)
+            .map(|(what, _, left)| (what, left / 2))
+    }
+}
