@@ -163,6 +163,7 @@ impl MasterProcess {
 
     fn send_to_agent(&self, cx: &Context<Self>, to: ConnectionId, message: &ToAgent) {
         if let Some(Peer::Process { pid, .. }) = self.peers.get(to) {
+            audit_launch(message, pid);
             let (name, bytes) = message.to_wire();
             cx.send_raw(pid, name, bytes);
         }
@@ -195,5 +196,19 @@ impl MasterProcess {
             self.observers.remove(agent);
         }
         self.peers.unwatch(connection, agent);
+    }
+}
+
+/// Logs who has launched tasks, unless the framework has no principal.
+fn audit_launch(message: &ToAgent, agent: &Upid) {
+    let (framework, tasks) = match message {
+        ToAgent::RunTask(run) => (&run.framework, std::slice::from_ref(&run.task)),
+        ToAgent::RunTaskGroup(run) => (&run.framework, run.task_group.tasks.as_slice()),
+        _ => return,
+    };
+    let (Some(principal), Some(id)) = (framework.principal.as_deref(), &framework.id) else { return };
+    for task in tasks {
+        let object = format!("task {} of framework {id} on {}", task.task_id, agent.address());
+        info!(target: mesos_daemon::requests::AUDIT, call = "LAUNCH", object, principal, outcome = "begun", "scheduler call");
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod drain_verdict;
 pub(crate) mod job_servers;
 pub(crate) mod roles;
 
+pub(crate) use job_servers::principals as job_server_principals;
 use std::sync::Arc;
 
 use libprocess::Pid;

@@ -242,6 +242,7 @@ impl Flags {
             max_executors_per_agent: self.max_executors_per_agent,
             require_agent_domain: self.require_agent_domain,
             checks_hostnames: self.access.is_secure(),
+            separates_teams: self.access.is_secure(),
             weights: self
                 .weights()
                 .into_iter()

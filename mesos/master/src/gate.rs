@@ -200,7 +200,10 @@ pub(crate) fn base(leader: &MasterInfo) -> String {
         .hostname
         .clone()
         .unwrap_or_else(|| leader.address.as_ref().and_then(|a| a.ip.clone()).unwrap_or_default());
-    format!("//{host}:{}", leader.port)
+    match host.parse::<std::net::Ipv6Addr>() {
+        Ok(_) => format!("//[{host}]:{}", leader.port),
+        Err(_) => format!("//{host}:{}", leader.port),
+    }
 }
 
 /// Returns the response for when this master knows of no leader.

@@ -60,7 +60,7 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
 async fn may_stay_subscribed(master: Pid<MasterProcess>, connection: ConnectionId) -> bool {
     let asked = master.ask(move |master, _cx| {
         let info = &master.cluster.state().framework(master.cluster.framework_of(connection)?)?.info;
-        let subject = Subject::maybe_named(info.principal.clone());
+        let subject = Subject::of_framework(info);
         let object = Object::any().with_framework(Arc::clone(info));
         Some(master.authorizer.authorize(&subject, Action::RegisterFramework, object))
     });
@@ -77,10 +77,17 @@ enum Outcome {
 }
 
 fn read(request: &Request) -> Result<Call, Rejection> {
-    let call = mesos_daemon::media::decode_call(request)?;
+    let mut call = mesos_daemon::media::decode_call(request)?;
+    record_groups(&mesos_auth::subject_of(request.principal.as_ref()), &mut call);
     validation::call::call(&call, principal(request))
         .map_err(|error| Response::bad_request(format!("Failed to validate scheduler::Call: {error}")))?;
     Ok(call)
+}
+
+pub(crate) fn record_groups(subject: &Subject, call: &mut Call) {
+    let subscribing = call.subscribe.iter_mut().map(|subscribe| &mut subscribe.framework_info);
+    let updating = call.update_framework.iter_mut().map(|update| &mut update.framework_info);
+    subscribing.chain(updating).for_each(|info| subject.record_groups(info));
 }
 
 fn operation_statuses(operation_statuses: Vec<OperationStatus>) -> SchedulerResponse {

@@ -2,6 +2,7 @@
 
 use libprocess::{Node, NodeBuilder, Upid};
 use mesos_auth::{Bundle, Role};
+use mesos_daemon::security::Transport;
 use mesos_daemon::security::{DaemonNode, Profile, covers};
 use stout::flags::Presets;
 use tracing::warn;
@@ -29,7 +30,17 @@ impl Flags {
     ///
     /// Fails if a flag, variable or file is invalid.
     pub fn node(&self) -> std::io::Result<NodeBuilder> {
+        self.node_with(Transport::Configured)
+    }
+
+    /// Like [`node`](Self::node), with a choice of the transport.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a flag, variable or file is invalid.
+    pub fn node_with(&self, transport: Transport) -> std::io::Result<NodeBuilder> {
         let node = DaemonNode {
+            transport,
             role: Role::Master,
             network: &self.network,
             port: self.port,

@@ -196,7 +196,8 @@ impl MasterProcess {
     }
 
     /// Handles a call from a driver.
-    fn receive(&mut self, cx: &mut Context<Self>, from: &Upid, call: Call) {
+    fn receive(&mut self, cx: &mut Context<Self>, from: &Upid, mut call: Call) {
+        crate::scheduler_api::record_groups(&mesos_access::Subject::unknown(), &mut call);
         if let Err(error) = validation::call::call(&call, None) {
             warn!(%from, %error, "dropping invalid scheduler call");
             return;
@@ -260,7 +261,9 @@ impl MasterProcess {
             }
             let (connection, pid) = (master.peers.of_process(&driver), driver.to_string());
             let peer = SchedulerPeer::Pid { connection, pid };
-            let subscribe = Subscribe { peer, principal, subscribe: Box::new(subscribe), force };
+            let mut subscribe = Box::new(subscribe);
+            mesos_access::Subject::unknown().record_groups(&mut subscribe.framework_info);
+            let subscribe = Subscribe { peer, principal, subscribe, force };
             master.step(cx, Input::Subscribe(subscribe));
         });
     }

@@ -49,6 +49,8 @@ pub struct Options {
     pub require_agent_domain: bool,
     /// Whether agents must have their hostnames in their certificates, as under the secure profile.
     pub checks_hostnames: bool,
+    /// Whether tasks must own the ports that they map, and burst only within the limits of their quota.
+    pub separates_teams: bool,
     /// `--weights`, used only if the registry has no weights.
     pub weights: Vec<WeightInfo>,
     /// `--registry_gc_interval`.
@@ -80,6 +82,7 @@ impl Options {
             max_agent_ping_timeouts: 5,
             require_agent_domain: false,
             checks_hostnames: false,
+            separates_teams: false,
             weights: Vec::new(),
             registry_gc_interval: Duration::from_secs(15 * 60),
             registry_max_agent_age: Duration::from_secs(2 * 7 * 24 * 3600),

@@ -6,6 +6,7 @@ mod executors;
 pub(crate) mod kill;
 pub(crate) mod launch;
 pub(crate) mod reconcile;
+mod sharing;
 pub(crate) mod status;
 pub(crate) mod task;
 pub(crate) mod updates;

@@ -48,7 +48,7 @@ pub(super) fn is_job_server(info: &FrameworkInfo, known: Option<&[String]>) -> b
         && known.is_none_or(|known| info.principal.as_ref().is_some_and(|it| known.contains(it)))
 }
 
-pub(super) fn principals(identity: &Identity) -> Option<Vec<String>> {
+pub(crate) fn principals(identity: &Identity) -> Option<Vec<String>> {
     match &identity.flags.job_server_principals {
         Some(list) => Some(list.split(',').map(|principal| principal.trim().to_owned()).collect()),
         None => identity.security.as_ref()?.job_servers(),

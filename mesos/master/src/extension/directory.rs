@@ -28,9 +28,11 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let inferred = gate::ask(&master, MasterProcess::infer_features).await?;
     let renderer = view.identity.renderer.clone();
     let principal = request.principal.and_then(|principal| principal.value.clone());
+    let job_servers = crate::endpoints::job_server_principals(&view.identity).unwrap_or_default();
+    let is_job_server = principal.as_ref().is_some_and(|principal| job_servers.contains(principal));
     let respond = move || {
         let mut directory = directory(&view.snapshot, &inferred);
-        directory.quota_usage = super::quota_usage::of(&view.snapshot, principal.as_deref());
+        directory.quota_usage = super::quota_usage::of(&view.snapshot, principal.as_deref(), is_job_server);
         media::respond(content_type, &directory)
     };
     gate::work(&renderer, respond).await

@@ -100,8 +100,9 @@ fn of_role(role: &str, remainders: &[Remainder<'_>]) -> quota_usage::Role {
     entry
 }
 
-/// Describes the roles of a principal's frameworks, or of all frameworks if there is no authentication.
-pub(super) fn of(snapshot: &Snapshot, principal: Option<&str>) -> Option<QuotaUsage> {
+/// Describes the roles of a principal's frameworks, or of all frameworks if there is no authentication. A job server
+/// also gets the roles for which it has no job yet.
+pub(super) fn of(snapshot: &Snapshot, principal: Option<&str>, is_job_server: bool) -> Option<QuotaUsage> {
     if snapshot.quotas.is_empty() {
         return None;
     }
@@ -113,7 +114,8 @@ pub(super) fn of(snapshot: &Snapshot, principal: Option<&str>) -> Option<QuotaUs
     }
     let frameworks = snapshot.frameworks.values().map(|framework| &framework.info);
     let own = frameworks.filter(|info| principal.is_none() || info.principal.as_deref() == principal);
-    let roles: BTreeSet<_> = own.flat_map(|info| &info.roles).collect();
+    let with_quota = snapshot.quotas.keys().filter(|_| is_job_server);
+    let roles: BTreeSet<_> = own.flat_map(|info| &info.roles).chain(with_quota).collect();
     let unused = charges.unused.iter().map(|(name, amount)| (name.as_str().to_owned(), amount.as_f64()));
     let mut usage = QuotaUsage::default();
     usage.roles = roles.into_iter().map(|role| of_role(role, &remainders)).collect();

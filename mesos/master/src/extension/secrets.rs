@@ -131,7 +131,10 @@ pub(crate) async fn resolve(master: Pid<MasterProcess>, request: Request) -> Res
         return Err(Response::forbidden(format!("This agent has no task of role '{role}'")));
     }
     let authorizer = gate::ask(&master, |master, _cx| Arc::clone(&master.authorizer)).await?;
-    let subject = Subject::maybe_named(principal.clone());
+    let own = agent.used.keys().filter_map(|id| view.snapshot.frameworks.get(id));
+    let mut subjects = own.map(|framework| Subject::of_framework(&framework.info));
+    let subject = subjects.find(|it| it.principal == principal && !it.claims.is_empty());
+    let subject = subject.unwrap_or_else(|| Subject::maybe_named(principal.clone()));
     if !authorizer
         .authorize(&subject, Action::RegisterFramework, Object::of_value(&*role))
         .await

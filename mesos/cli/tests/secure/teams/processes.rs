@@ -41,6 +41,7 @@ pub(super) fn check(teams: &Teams) {
     files_and_secrets(teams);
     containers(teams);
     jobs(teams);
+    shared_things(teams);
 }
 
 fn commands(teams: &Teams) {
@@ -192,8 +193,10 @@ fn images(teams: &Teams) {
 
     let original = teams.secure.read("security/acls.json");
     let mut acls: Value = serde_json::from_str(&original).unwrap();
-    let entry = json!({ "principals": { "values": ["ann", "jobs"] }, "users": { "values": ["4321:4321"] } });
-    acls["run_tasks"].as_array_mut().unwrap().insert(0, entry);
+    let entry =
+        json!({ "principals": { "values": ["ann", "jobs"] }, "users": { "values": ["4321:4321", "ghost"] } });
+    acls["run_tasks"].as_array_mut().unwrap().insert(0, entry.clone());
+    acls["view_tasks"].as_array_mut().unwrap().insert(0, entry);
     teams.secure.scratch.file("security/acls.json", &acls.to_string());
     teams.secure.succeed("security sync", &[]);
     let granted = file("granted", "image_user = '4321:4321'\nrestart = { retries = 30, delay = '200ms' }");
@@ -201,11 +204,35 @@ fn images(teams: &Teams) {
         teams.run("ann", "job apply", &[&granted]).code.filter(|it| *it == 0)
     });
     assert_eq!(teams.succeed("ann", "job logs granted", &[]), "4321\n4321\na");
-    for name in ["own-user", "granted"] {
+    teams.refuse("job apply", &[&file("ghost", "user = 'ghost'")], "does not exist on the agent");
+    for name in ["own-user", "granted", "ghost"] {
         teams.succeed("ann", "job stop --purge", &[name]);
     }
     teams.secure.scratch.file("security/acls.json", &original);
     teams.secure.succeed("security sync", &[]);
     let revoked = file("other", "image_user = '4321:4321'");
     crate::harness::until("the refusal", || teams.run("ann", "job plan", &[&revoked]).stderr.find(REFUSED));
+}
+
+/// The names, ports and memory that all teams draw from. The image cache and the limits of the job server have tests
+/// in their own crates.
+fn shared_things(teams: &Teams) {
+    let file = |text: &str| teams.secure.scratch.file("job.toml", text);
+    teams.refuse("job apply", &[&file("name = 'zebra-job'\ncommand = 'true'")], REFUSED);
+    teams.refuse("job apply", &[&file("name = 'Zebra-Job'\ncommand = 'true'")], "differs only in case");
+    teams.refuse("volumes create zebra-disk --size 10MB", &[], "");
+
+    let network =
+        json!({ "name": "mesos-bridge", "port_mappings": [{ "host_port": 31500, "container_port": 80 }] });
+    let mapping = task("true", &json!({ "container": { "type": "MESOS", "network_infos": [network] } }));
+    teams.refuse("execute --task", &[&mapping.to_string()], "not in the task's 'ports' resources");
+
+    teams.secure.succeed("quota set web --limit mem:400", &[]);
+    let burst = |megabytes: u32| {
+        let command = format!("dd if=/dev/zero of=/dev/null bs={megabytes}M count=1 iflag=fullblock");
+        task(&command, &json!({ "limits": { "mem": { "value": 4096 } } })).to_string()
+    };
+    teams.succeed("ann", "execute --task", &[&burst(200)]);
+    teams.refuse("execute --task", &[&burst(400)], "Memory limit exceeded");
+    teams.secure.succeed("quota remove web", &[]);
 }

@@ -50,7 +50,7 @@ impl Cluster {
             ));
             info.principal = Some(principal.clone());
         }
-        let subject = Subject::maybe_named(info.principal.clone());
+        let subject = Subject::of_framework(info);
         let auth_requests = vec![(Action::RegisterFramework, Object::any().with_framework(info.clone()))];
         self.subscribing.insert(connection);
         self.authorize(

@@ -43,7 +43,7 @@ impl Cluster {
             return self.finish_update(from, request, Err(error), cx);
         }
         let info = update.framework_info.clone();
-        let subject = Subject::maybe_named(info.principal.clone());
+        let subject = Subject::of_framework(&info);
         let auth_requests = vec![(Action::RegisterFramework, Object::any().with_framework(info))];
         let pending = PendingAuthorization::UpdateFramework(PendingUpdate { from, request, update });
         self.authorize(subject, auth_requests, pending, cx);

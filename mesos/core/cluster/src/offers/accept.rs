@@ -61,10 +61,10 @@ impl Cluster {
         let mut acceptance =
             Acceptance { framework: id.clone(), agent, offered, filters: accept.filters, plan };
         let auth_requests = self.prepare_authorization(&mut acceptance);
-        let principal = self.framework(id).and_then(|framework| framework.info.principal.clone());
+        let subject = self.framework(id).map(|framework| Subject::of_framework(&framework.info));
         let place = (acceptance.framework.clone(), acceptance.agent.clone());
         let token = self.authorize(
-            Subject::maybe_named(principal),
+            subject.unwrap_or_default(),
             auth_requests,
             PendingAuthorization::Accept(acceptance),
             cx,

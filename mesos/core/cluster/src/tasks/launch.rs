@@ -73,13 +73,13 @@ impl Cluster {
     pub(crate) fn launch(
         &mut self,
         remaining: &mut Remaining,
-        planned: PlannedTask,
+        mut planned: PlannedTask,
         allowed: bool,
         cx: &mut Step<'_>,
     ) {
         let id = remaining.framework.clone();
         let pending = self.remove_pending(&id, &remaining.agent, &planned);
-        let task = planned.info;
+        let task = Arc::clone(&planned.info);
         if planned.listed && !pending {
             return; // Killed during authorization. The scheduler has been notified.
         }
@@ -94,7 +94,8 @@ impl Cluster {
         // More tasks may use a shared resource than there are offered copies.
         let available = remaining.resources.non_shared() + &remaining.shared;
         let validated = if planned.listed {
-            validation::task::launch(&task, framework, agent, &available)
+            self.check_mappings(std::iter::once(&*task), task.executor.as_ref())
+                .and_then(|()| validation::task::launch(&task, framework, agent, &available))
         } else {
             Err(format!("Task has duplicate ID: {}", task.task_id))
         };
@@ -105,6 +106,8 @@ impl Cluster {
                 return;
             }
         };
+        self.cap_limits(std::slice::from_mut(&mut planned), std::slice::from_ref(&requirements.task));
+        let task = planned.info;
         let consumed = requirements.total();
         let additional = consumed.shared() - &remaining.resources.shared();
         if !additional.is_empty() {
@@ -151,7 +154,7 @@ impl Cluster {
         &mut self,
         remaining: &mut Remaining,
         executor: ExecutorInfo,
-        tasks: Vec<PlannedTask>,
+        mut tasks: Vec<PlannedTask>,
         allowed: &[bool],
         cx: &mut Step<'_>,
     ) {
@@ -181,6 +184,7 @@ impl Cluster {
             }
             return;
         }
+        self.cap_limits(&mut tasks, &requirements.tasks);
         remaining.resources -= &requirements.total();
         let message = self.run_group_message(remaining, &executor, &tasks);
         if requirements.launches_executor {
@@ -226,6 +230,7 @@ impl Cluster {
             return Err(invalid(format!("Task '{id}' is invalid: Task has duplicate ID: {id}")));
         }
         let infos = tasks.iter().map(|task| &*task.info);
+        self.check_mappings(infos.clone(), Some(executor)).map_err(invalid)?;
         validation::group::launch(infos, executor, framework, agent, &remaining.resources).map_err(invalid)
     }
 
