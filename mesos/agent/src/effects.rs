@@ -115,7 +115,7 @@ impl AgentProcess {
         keep: Vec<PathBuf>,
     ) {
         let kept = self.gc.keep(keep);
-        let subject = Subject::maybe_named(framework.principal.clone());
+        let subject = Subject::of_framework(&framework);
         let id = framework.id.clone().unwrap_or_default();
         let framework = std::sync::Arc::new(framework);
         let decisions: Vec<_> = tasks

@@ -3,6 +3,7 @@
 use libprocess::NodeBuilder;
 use mesos_auth::{Bundle, Role};
 use mesos_coordination::MasterAddress;
+use mesos_daemon::security::Transport;
 use mesos_daemon::security::{DaemonNode, Profile, is_true};
 use stout::flags::Presets;
 
@@ -72,7 +73,17 @@ impl AgentFlags {
     ///
     /// Fails if a flag, variable or file is invalid.
     pub fn node(&self) -> std::io::Result<NodeBuilder> {
+        self.node_with(Transport::Configured)
+    }
+
+    /// Like [`node`](Self::node), with a choice of the transport.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a flag, variable or file is invalid.
+    pub fn node_with(&self, transport: Transport) -> std::io::Result<NodeBuilder> {
         let node = DaemonNode {
+            transport,
             role: Role::Agent,
             network: &self.network,
             port: self.port,

@@ -8,6 +8,8 @@ use std::time::Duration;
 use futures::future::join_all;
 use libprocess::{Node, NodeBuilder};
 use mesos_agent::{Agent, AgentFlags};
+use mesos_daemon::flags::NetworkFlags;
+use mesos_daemon::security::Transport;
 use mesos_master::{Flags, Master};
 
 use crate::capacity::{self, PORTS_BEGIN, PORTS_END};
@@ -94,6 +96,9 @@ pub enum StartError {
         /// The underlying error.
         source: mesos_agent::StartError,
     },
+    /// The flags ask for a guard that is invalid, or that such a cluster cannot enforce.
+    #[error("invalid security settings")]
+    Node(#[source] std::io::Error),
 }
 
 /// A running cluster. Dropping it without calling [`shutdown`](Self::shutdown) leaves its executors running.
@@ -122,7 +127,10 @@ impl Cluster {
     pub async fn start_unless(options: Options, stop: impl Future<Output = ()>) -> Result<Self, StartError> {
         capacity::check(options.agents)?;
         let mut stop = std::pin::pin!(stop);
-        let master = listen(SocketAddr::new(options.ip, options.port), Master::prepare).await?;
+        let network = network(&options.master.network, options.ip);
+        let of_node = Flags { network, port: options.port, ..options.master.clone() };
+        let master =
+            listen(SocketAddr::new(options.ip, options.port), of_node.node_with(Transport::Plain)).await?;
         let mut flags = options.master.clone();
         flags.work_dir = Some(options.work_dir.join("master"));
         // Unless configured otherwise, the registry does not outlive the cluster.
@@ -186,14 +194,26 @@ impl Cluster {
     }
 }
 
-async fn listen(address: SocketAddr, prepare: fn(NodeBuilder) -> NodeBuilder) -> Result<Node, StartError> {
-    let builder = Node::builder().runtime_shutdown_timeout(mesos_daemon::network::RUNTIME_SHUTDOWN_TIMEOUT);
-    let node = prepare(builder.bind(address)).start().await;
+/// Replaces the addresses in a daemon's flags.
+fn network(flags: &NetworkFlags, ip: IpAddr) -> NetworkFlags {
+    NetworkFlags {
+        ip: Some(ip),
+        hostname_lookup: false,
+        firewall_rules: flags.firewall_rules.clone(),
+        http_idle_timeout: flags.http_idle_timeout,
+        ..NetworkFlags::default()
+    }
+}
+
+async fn listen(address: SocketAddr, builder: std::io::Result<NodeBuilder>) -> Result<Node, StartError> {
+    let node = builder.map_err(StartError::Node)?.start().await;
     node.map_err(|source| StartError::Listen { address, source })
 }
 
 async fn agent(options: &Options, master: SocketAddr, number: usize) -> Result<(Node, Agent), StartError> {
-    let node = listen(SocketAddr::new(options.ip, 0), Agent::prepare).await?;
+    let network = network(&options.agent.network, options.ip);
+    let of_node = AgentFlags { network, port: 0, master: master.into(), ..options.agent.clone() };
+    let node = listen(SocketAddr::new(options.ip, 0), of_node.node_with(Transport::Plain)).await?;
     let work_dir = options.work_dir.join(format!("agent-{number}"));
     // The port changes with each start, which requires a new agent ID. Recovery reports a link that remains.
     let _ = mesos_os::remove_alias(&work_dir.join("meta/slaves/latest"));

@@ -34,11 +34,22 @@ pub const DEFAULT_DIRECTORY: &str = "/etc/mesos/security";
 /// The realm in all challenges of the secure profile, so that a browser asks for a password only once.
 pub(crate) const REALM: &str = "mesos";
 
+/// Whether a node can have TLS.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Transport {
+    /// The profile and the `LIBPROCESS_SSL_*` variables decide.
+    Configured,
+    /// It has none, as in a cluster within one process.
+    Plain,
+}
+
 /// The settings from which a daemon's node is built.
 #[derive(Debug)]
 pub struct DaemonNode<'a> {
     /// The role that its certificate must have.
     pub role: Role,
+    /// Whether it can have TLS.
+    pub transport: Transport,
     /// Its addresses.
     pub network: &'a NetworkFlags,
     /// Its port.
@@ -61,7 +72,13 @@ impl DaemonNode<'_> {
     /// Fails if a flag, variable or file is invalid.
     pub fn builder(&self) -> io::Result<NodeBuilder> {
         let is_secure = self.access.is_secure();
-        let (tls, peers) = transport(is_secure.then_some(&self.access.security_dir), self.role)?;
+        let (tls, peers) = match self.transport {
+            Transport::Plain if is_secure => {
+                return Err(io::Error::other("the secure profile needs 'mesos master' and 'mesos agent'"));
+            }
+            Transport::Plain => (None, PeerPolicy::new(None)?),
+            Transport::Configured => transport(is_secure.then_some(&self.access.security_dir), self.role)?,
+        };
         let peers = (is_secure || self.has_credentials && self.access.authenticate_peers).then_some(peers);
         let policy =
             DaemonPolicy::new(self.access, peers, self.default_authenticators().map_err(io::Error::other)?);
