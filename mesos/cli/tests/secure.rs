@@ -1,6 +1,7 @@
 //! The secure profile, `mesos security`, and the authentication of peers.
 
 mod addresses;
+mod authority;
 mod commands;
 mod doctor;
 mod fixture;

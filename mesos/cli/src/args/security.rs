@@ -10,7 +10,7 @@ use mesos_auth::Role;
 use mesos_daemon::security::DEFAULT_DIRECTORY;
 
 use super::examples::security as examples;
-use super::{List, Master};
+use super::{List, Login, Master};
 use crate::address::Address;
 use crate::leader::Leader;
 
@@ -31,16 +31,11 @@ pub(crate) enum Security {
     Rotate(Rotate),
     /// Revoke the certificates that a rotation has replaced
     #[command(after_help = examples::REVOKE)]
-    Revoke {
-        /// Nodes or principals, each as NAME or ROLE/NAME. Defaults to all
-        names: Vec<String>,
-        #[command(flatten)]
-        change: Change,
-    },
+    Revoke(Revoke),
     /// Revoke a node's or principal's certificates, secret and permissions
     #[command(after_help = examples::REMOVE)]
     Remove {
-        /// Name of the node or principal, or ROLE/NAME
+        /// Name of the node or principal, ROLE/NAME, or oidc:NAME
         name: String,
         #[command(flatten)]
         change: Change,
@@ -86,6 +81,9 @@ pub(crate) enum Security {
         #[arg(long, env = "MESOS_MASTER", value_name = "HOST:PORT", hide_env_values = true)]
         master: Option<Leader>,
     },
+    /// Bring a restored copy of the authority's directory up to the cluster's policy
+    #[command(after_help = examples::CATCH_UP)]
+    CatchUp(CatchUp),
     /// List the nodes and principals, and when their certificates expire
     #[command(after_help = examples::LIST)]
     List {
@@ -128,6 +126,48 @@ pub(crate) struct JobServers {
         hide_env_values = true
     )]
     pub(crate) job_server: Vec<Address>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Revoke {
+    /// Nodes or principals, each as NAME or ROLE/NAME. Defaults to all, except daemons that may still use them
+    pub(crate) names: Vec<String>,
+    #[command(flatten)]
+    pub(crate) change: Change,
+    #[command(flatten)]
+    pub(crate) daemons: Daemons,
+    /// Also revoke those that a daemon may still use
+    #[arg(long)]
+    pub(crate) force: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CatchUp {
+    #[command(flatten)]
+    pub(crate) directory: Directory,
+    /// All masters, or a ZooKeeper URL
+    #[arg(long, env = "MESOS_MASTER", value_name = "HOST:PORT", hide_env_values = true)]
+    pub(crate) master: Leader,
+    #[command(flatten)]
+    pub(crate) daemons: Daemons,
+    /// Keep this copy's teams and ACLs if the cluster's policy is from release 0.1.2 or earlier
+    #[arg(long)]
+    pub(crate) force: bool,
+}
+
+/// How to ask the daemons for their certificates.
+#[derive(Debug, Args)]
+pub(crate) struct Daemons {
+    #[command(flatten)]
+    pub(crate) job_servers: JobServers,
+    #[command(flatten)]
+    login: Login,
+}
+
+impl Daemons {
+    pub(crate) fn of(&self, master: &Leader) -> Master {
+        Master { master: master.clone(), timeout: Duration::from_secs(5), login: self.login.clone() }
+    }
 }
 
 /// The options of a command that changes what daemons must know.
@@ -180,7 +220,7 @@ pub(crate) struct AddTeam {
 pub(crate) struct Membership {
     /// Name of the team
     pub(crate) team: String,
-    /// Operators, frameworks, or users of the OIDC provider as oidc:NAME
+    /// Operators, frameworks, or users and groups of the OIDC provider as oidc:NAME and oidc-group:NAME
     #[arg(required = true, value_name = "PRINCIPAL")]
     pub(crate) principals: Vec<String>,
     #[command(flatten)]

@@ -2,9 +2,11 @@
 
 mod authority;
 mod can;
+mod catch_up;
 pub(crate) mod check;
 mod members;
 mod publish;
+mod revoke;
 mod teams;
 
 use std::process::ExitCode;
@@ -22,11 +24,10 @@ pub(super) async fn security(command: Security) -> anyhow::Result<ExitCode> {
         Security::AddNode(args) => members::add_node(&args)?,
         Security::AddPrincipal(args) => members::add_principal(args).await?,
         Security::Rotate(args) => members::rotate(&args).await?,
-        Security::Revoke { names, change } => {
-            publish::change(&change, |it| members::revoke(it, &names)).await?
-        }
+        Security::Revoke(args) => revoke::revoke(&args).await?,
+        Security::CatchUp(args) => catch_up::catch_up(&args).await?,
         Security::Remove { name, change } => {
-            publish::change(&change, |it| members::remove(it, &name)).await?
+            publish::restrict(&change, |it| members::remove(it, &name)).await?
         }
         Security::List { directory, json } => members::list(&Authority::open(&directory.dir)?, json)?,
         Security::Sync(change) => publish::change(&change, |_| Ok(())).await?,

@@ -4,6 +4,8 @@
 //! `masters`, `agents`, `operators` and `frameworks`. Only its owner can read any of it.
 
 mod acls;
+mod catch_up;
+mod certificates;
 pub(crate) mod files;
 mod issuers;
 mod member;
@@ -15,6 +17,7 @@ use std::io::{self, Error};
 use std::path::{Path, PathBuf};
 
 pub use acls::Grants;
+pub use catch_up::CatchUpError;
 pub use files::read_json;
 use files::{create_directory, read, write, write_json};
 use issuers::Issuers;
@@ -26,7 +29,7 @@ use serde_json::{Value, json};
 pub use teams::Team;
 use teams::Teams;
 
-use crate::{Bundle, Policy, Role, SignedPolicy, crypto};
+use crate::{Ancestor, Bundle, Policy, Role, SignedPolicy, crypto};
 
 const CA_KEY: &str = "ca.key";
 /// A file of its own, because all others are replaced, and Windows lets nobody read a locked one.
@@ -42,6 +45,9 @@ pub struct Authority {
     state: State,
     teams: Teams,
     acls: Value,
+    author: Option<String>,
+    /// The revisions of the cluster that the next one descends from, in addition to this directory's.
+    merged: Vec<Ancestor>,
     _lock: File,
 }
 
@@ -108,8 +114,15 @@ impl Authority {
             state: read_json(&directory.join(MEMBERS))?,
             teams: Teams::read(directory)?,
             acls,
+            author: None,
+            merged: Vec::new(),
             _lock: lock,
         })
+    }
+
+    /// Names who makes the changes, for the daemons' audit logs.
+    pub fn set_author(&mut self, author: impl Into<String>) {
+        self.author = Some(author.into());
     }
 
     /// Returns the authority's absolute path.
@@ -227,7 +240,7 @@ impl Authority {
             member.secret_sha256 = Some(crypto::sha256(secret.as_bytes()));
             write(&bundle.join("secret"), secret + "\n")?;
         }
-        if rotation.jwt_key && member.role == Role::Agent {
+        if member.role == Role::Agent && (rotation.jwt_key || !bundle.join(Bundle::JWT_KEY).exists()) {
             let path = bundle.join(Bundle::JWT_KEY);
             if let Some(previous) = stout::fs::read_if_exists(&path)? {
                 write(&path.with_added_extension("previous"), previous)?;
@@ -263,6 +276,15 @@ impl Authority {
         stout::fs::remove_dir(bundle)
     }
 
+    /// Takes all teams and ACL entries from a principal of an OIDC provider, or from one of its groups. Returns whether
+    /// it had any.
+    pub fn remove_external(&mut self, principal: &str) -> bool {
+        let before = (self.acls.clone(), self.teams().to_vec());
+        acls::revoke(&mut self.acls, principal);
+        self.teams.remove_principal(principal);
+        before != (self.acls.clone(), self.teams().to_vec())
+    }
+
     /// Writes the list of members and the ACLs, and updates the shared files in each bundle.
     ///
     /// # Errors
@@ -282,7 +304,8 @@ impl Authority {
             if member.role == Role::Master {
                 write(&bundle.join(Bundle::MASTERS_KEY), read(&self.directory.join(Bundle::MASTERS_KEY))?)?;
             }
-            if member.role.is_daemon() || member.serves_operators {
+            if member.is_daemon() {
+                self.refresh_certificate(&bundle)?;
                 policy.write_all(&signed, &bundle)?;
             } else {
                 policy.write_trust(&bundle)?;
@@ -312,15 +335,24 @@ impl Authority {
             acls: self.effective_acls()?,
             credentials: json!({ "credentials": credentials }),
             delegation: self.issuers.delegation.clone(),
+            author: None,
+            ancestors: Vec::new(),
+            source: self.source()?,
         };
+        let mut ancestors = BTreeSet::from_iter(self.merged.iter().cloned());
         if let Some(signed) = SignedPolicy::read(&self.directory)? {
             let last = signed.contents()?;
-            policy.revision = last.revision;
-            if policy == last {
-                return Ok((policy, signed));
+            let (revision, author) = (last.revision, last.author.clone());
+            let unchanged = Policy { revision, author, ancestors: last.ancestors.clone(), ..policy.clone() };
+            let lineage = BTreeSet::from_iter(signed.lineage()?);
+            if unchanged == last && ancestors.is_subset(&lineage) {
+                return Ok((last, signed));
             }
+            ancestors.extend(lineage);
         }
-        policy.revision += 1;
+        policy.revision = ancestors.last().map_or(0, |latest| latest.revision) + 1;
+        policy.ancestors = ancestors.into_iter().collect();
+        policy.author.clone_from(&self.author);
         let signed = policy.sign(self.issuers.trusted())?;
         Ok((policy, signed))
     }

@@ -76,6 +76,9 @@ impl KeyPair {
         let key = new_key()?;
         let subject = name(member.role.name(), &member.name)?.build();
         let end = (now() + i64::from(days) * DAY_SECONDS).min(seconds(self.certificate.not_after())?);
+        if seconds(self.certificate.not_after())? <= now() {
+            return Err(io::Error::other("the CA has expired, so it cannot issue a valid certificate"));
+        }
         let builder = begin(&subject, &key, end)?;
         Ok(Self {
             certificate: self.finish_member(builder, &member.hosts)?,

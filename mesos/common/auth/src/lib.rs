@@ -46,7 +46,7 @@ pub use local::LocalAuthorizer;
 pub use masters_key::MastersKey;
 pub use members::{MemberAuthenticator, ON_BEHALF_OF};
 pub use peers::{DIALBACK_PATH, PeerPolicy};
-pub use policy::{InstallError, Policy, SignedPolicy};
+pub use policy::{Ancestor, InstallError, Policy, SignedPolicy};
 pub use reloading::Reloading;
 pub use renewal::{CertificateStatus, Issuer};
 pub use role::Role;

@@ -2,6 +2,7 @@
 //!
 //! The signature lets any daemon pass a policy on, so it spreads even if the leading master has missed it.
 
+use std::collections::HashSet;
 use std::io;
 use std::path::Path;
 
@@ -17,6 +18,7 @@ use crate::{Bundle, crypto};
 
 /// Separates these signatures from any others of the CA's key.
 const SIGNATURE_PREFIX: &str = "mesos security policy\n";
+const ANCESTOR_DIGEST_LENGTH: usize = 16;
 
 /// The contents of a policy. Unknown keys are ignored, so that an older daemon still applies a revocation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -32,6 +34,27 @@ pub struct Policy {
     pub(crate) acls: Value,
     pub(crate) credentials: Value,
     pub(crate) delegation: Option<Delegation>,
+    /// Who has made this revision, as the authority's user has named themselves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub author: Option<String>,
+    /// All revisions that it descends from. Release 0.1.2 and earlier do not list them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ancestors: Vec<Ancestor>,
+    /// The files of the authority that it was made from, with which an outdated copy can catch up.
+    #[serde(default, skip_serializing_if = "Value::is_null")]
+    pub(crate) source: Value,
+}
+
+/// An earlier revision of a policy.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Ancestor {
+    /// Its revision.
+    pub revision: u64,
+    /// The start of its [digest](SignedPolicy::digest).
+    pub digest: String,
+    /// Who has made it.
+    pub author: Option<String>,
 }
 
 /// The intermediate CA with which masters renew certificates.
@@ -66,7 +89,7 @@ pub enum InstallError {
     /// No trusted CA has signed it.
     #[error("the policy is not signed by this cluster's CA")]
     Signature,
-    /// The daemon has a later policy, or a different one with the same revision.
+    /// The daemon has a policy that this one does not descend from.
     #[error("the daemon has revision {installed}, which this revision {offered} does not follow")]
     Outdated {
         /// The daemon's revision.
@@ -91,6 +114,22 @@ impl Policy {
         Ok(SignedPolicy { signatures: signatures.collect::<io::Result<_>>()?, text })
     }
 
+    /// Returns whether it denies anything that an earlier policy may have allowed.
+    #[must_use]
+    pub fn restricts(&self, earlier: &Self) -> bool {
+        let lacks = |own: &Value, theirs: &Value| {
+            let own: HashSet<&Value> = own.as_array().into_iter().flatten().collect();
+            theirs.as_array().into_iter().flatten().any(|entry| !own.contains(entry))
+        };
+        let denials = |acls: &Value| acls.to_string().matches(r#""NONE""#).count();
+        let is_permissive = |acls: &Value| acls["permissive"] != false;
+        self.revoked != earlier.revoked
+            || lacks(&self.credentials["credentials"], &earlier.credentials["credentials"])
+            || is_permissive(&earlier.acls) && !is_permissive(&self.acls)
+            || denials(&self.acls) > denials(&earlier.acls)
+            || !grants(&earlier.acls).is_subset(&grants(&self.acls))
+    }
+
     /// Writes the files that every member has.
     pub(crate) fn write_trust(&self, directory: &Path) -> io::Result<()> {
         files::write(&directory.join(Bundle::CA), &self.authorities)?;
@@ -107,7 +146,56 @@ impl Policy {
     }
 }
 
+/// Returns each list of the ACLs with each principal and each object that one of its entries names.
+fn grants(acls: &Value) -> HashSet<(&String, &Value, &Value)> {
+    fn names(entity: &Value) -> &[Value] {
+        entity["values"].as_array().map_or(std::slice::from_ref(entity), Vec::as_slice)
+    }
+    let mut all = HashSet::new();
+    for (list, entries) in acls.as_object().into_iter().flatten() {
+        for entry in entries.as_array().into_iter().flatten().filter_map(Value::as_object) {
+            let principals = entry.get("principals").into_iter().flat_map(names);
+            let objects =
+                || entry.iter().filter(|(key, _)| *key != "principals").flat_map(|(_, it)| names(it));
+            all.extend(
+                principals.flat_map(|principal| objects().map(move |object| (list, principal, object))),
+            );
+        }
+    }
+    all
+}
+
 impl SignedPolicy {
+    /// Returns this policy and its ancestors.
+    pub(crate) fn lineage(&self) -> io::Result<Vec<Ancestor>> {
+        let Policy { revision, author, mut ancestors, .. } = self.contents()?;
+        ancestors.push(Ancestor {
+            revision,
+            digest: self.digest()[..ANCESTOR_DIGEST_LENGTH].to_owned(),
+            author,
+        });
+        Ok(ancestors)
+    }
+
+    /// Returns whether this policy is `earlier`, or descends from it. Where an earlier release has left a gap in the
+    /// ancestors, a policy that keeps all revocations passes.
+    ///
+    /// # Errors
+    ///
+    /// Fails if either is invalid.
+    pub fn follows(&self, earlier: &Self) -> io::Result<bool> {
+        if self.text == earlier.text {
+            return Ok(true);
+        }
+        let (own, theirs, digest) = (self.contents()?, earlier.contents()?, earlier.digest());
+        let mut same_revision = own.ancestors.iter().filter(|it| it.revision == theirs.revision).peekable();
+        if same_revision.peek().is_some() {
+            return Ok(same_revision.any(|ancestor| digest.starts_with(&ancestor.digest)));
+        }
+        let revoked: HashSet<_> = own.revoked.iter().collect();
+        Ok(own.revision > theirs.revision && theirs.revoked.iter().all(|serial| revoked.contains(serial)))
+    }
+
     /// Reads the policy of a daemon or an authority. A directory of an earlier release has none.
     ///
     /// # Errors
@@ -133,8 +221,8 @@ impl SignedPolicy {
         crypto::sha256(self.text.as_bytes())
     }
 
-    /// Replaces the files in a daemon's directory, if one of its CAs has signed this policy and it is not older than
-    /// the daemon's own. Calls for one directory must not overlap.
+    /// Replaces the files in a daemon's directory, if one of its CAs has signed this policy and it follows the daemon's
+    /// own. Calls for one directory must not overlap.
     ///
     /// # Errors
     ///
@@ -148,15 +236,14 @@ impl SignedPolicy {
         // A damaged file must not keep a revocation out.
         if let Ok(Some(own)) = Self::read(directory)
             && let Ok(installed) = own.contents()
-            && installed.revision >= policy.revision
-            && own.text != self.text
+            && !self.follows(&own)?
         {
             return Err(InstallError::Outdated { installed: installed.revision, offered: policy.revision });
         }
         Ok(policy.write_all(self, directory)?)
     }
 
-    fn is_signed_by_any(&self, authorities: &[X509]) -> bool {
+    pub(crate) fn is_signed_by_any(&self, authorities: &[X509]) -> bool {
         let message = format!("{SIGNATURE_PREFIX}{}", self.text);
         // There are two CAs while one replaces the other.
         let mut signatures = self.signatures.iter().take(2).filter_map(|text| STANDARD.decode(text).ok());

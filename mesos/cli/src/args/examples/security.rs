@@ -31,6 +31,18 @@ pub(crate) const REVOKE: &str = "Examples:
 
 Copy a node's new files to it first, or it loses its connections.";
 
+pub(crate) const CATCH_UP: &str = "Examples:
+  mesos security catch-up --master m1.example:5050,m2.example:5050,m3.example:5050
+
+Changes in this copy that the cluster does not have are dropped, except revocations.";
+
+pub(crate) const LOGIN: &str = "Examples:
+  mesos login --issuer https://login.example/realms/staff --client-id mesos
+  mesos login                                          again, with the same provider
+  mesos login --logout
+
+The other commands then send the token, and refresh it.";
+
 pub(crate) const REMOVE: &str = "Examples:
   mesos security remove a3.example";
 

@@ -47,7 +47,7 @@ pub(super) async fn replace(step: ReplaceCa) -> Result<()> {
             );
         }
         ReplaceCa::Switch { issuer, step } => {
-            let mut authority = Authority::open(&issuer.directory.dir)?;
+            let mut authority = publish::open(&issuer.directory.dir)?;
             if authority.replacement() == Some(Replacement::Started) {
                 let digest =
                     SignedPolicy::read(authority.directory())?.map(|it| it.digest()).unwrap_or_default();
@@ -61,7 +61,7 @@ pub(super) async fn replace(step: ReplaceCa) -> Result<()> {
             note(&format!("give each {who} its new directory, then run 'mesos security replace-ca finish'"));
         }
         ReplaceCa::Finish { directory, step } => {
-            let mut authority = Authority::open(&directory.dir)?;
+            let mut authority = publish::open(&directory.dir)?;
             if authority.replacement() == Some(Replacement::Switched) {
                 let new = Some(authority.fingerprint()?);
                 let problem = "have no certificate from the new CA yet";
@@ -69,7 +69,7 @@ pub(super) async fn replace(step: ReplaceCa) -> Result<()> {
                     .await?;
             }
             authority.finish_replacement()?;
-            publish::save(&authority, Some(&step.master.master)).await?;
+            publish::save_restriction(&authority, Some(&step.master.master)).await?;
         }
     }
     Ok(())
@@ -88,7 +88,7 @@ async fn await_daemons(
     let deadline = Instant::now() + step.master.timeout;
     loop {
         let reports = check::statuses(&step.master, &step.job_servers).await?;
-        let daemons = authority.members().iter().filter(|it| it.role.is_daemon() || it.serves_operators);
+        let daemons = authority.members().iter().filter(|it| it.is_daemon());
         let waiting = daemons.filter(|member| {
             let mut own =
                 reports.iter().filter(|(role, it)| *role == member.role && it.name == member.name).peekable();

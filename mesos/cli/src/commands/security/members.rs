@@ -49,7 +49,7 @@ pub(super) fn init(mut args: Init) -> Result<()> {
 }
 
 pub(super) fn add_node(args: &AddNode) -> Result<()> {
-    let mut authority = Authority::open(&args.issuer.directory.dir)?;
+    let mut authority = publish::open(&args.issuer.directory.dir)?;
     let member = Member::node(args.kind, &args.hosts).map_err(Error::msg)?;
     let bundle = authority.add(member, &Grants::default(), args.issuer.days)?;
     authority.save()?;
@@ -64,7 +64,7 @@ pub(super) async fn add_principal(args: AddPrincipal) -> Result<()> {
             "--role and --host apply only to a framework"
         ),
     }
-    let mut authority = Authority::open(&args.issuer.directory.dir)?;
+    let mut authority = publish::open(&args.issuer.directory.dir)?;
     let mut member = Member::principal(args.kind, &args.name, args.host.as_deref()).map_err(Error::msg)?;
     member.serves_operators = args.job_server;
     let roles = if args.roles.is_empty() { vec!["*".to_owned(), args.name] } else { args.roles };
@@ -78,7 +78,7 @@ pub(super) async fn add_principal(args: AddPrincipal) -> Result<()> {
 }
 
 pub(super) async fn rotate(args: &Rotate) -> Result<()> {
-    let mut authority = Authority::open(&args.issuer.directory.dir)?;
+    let mut authority = publish::open(&args.issuer.directory.dir)?;
     let selected = select(&authority, &args.names)?;
     let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key };
     let rotated = selected.into_iter().try_for_each(|index| {
@@ -92,21 +92,8 @@ pub(super) async fn rotate(args: &Rotate) -> Result<()> {
     Ok(rotated?)
 }
 
-pub(super) fn revoke(authority: &mut Authority, names: &[String]) -> Result<()> {
-    for index in select(authority, names)? {
-        let name = full_name(&authority.members()[index]);
-        note(&match authority.revoke_earlier(index) {
-            0 => format!(
-                "{name}: nothing to revoke; its certificate stays valid until you rotate and revoke it"
-            ),
-            count => format!("{name}: earlier certificates revoked: {count}"),
-        });
-    }
-    Ok(())
-}
-
 /// Returns the indices of the named members, or of all if none is named.
-fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet<usize>> {
+pub(super) fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet<usize>> {
     if names.is_empty() {
         return Ok((0..authority.members().len()).collect());
     }
@@ -114,6 +101,11 @@ fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet<usize>> {
 }
 
 pub(super) fn remove(authority: &mut Authority, name: &str) -> Result<()> {
+    let is_external = name.contains(':') && find(authority, name).is_err();
+    if is_external && authority.remove_external(name) {
+        note(&format!("removing {} from all teams and ACLs; its groups keep their permissions", plain(name)));
+        return Ok(());
+    }
     let index = find(authority, name)?;
     note(&format!("removing {}", full_name(&authority.members()[index])));
     authority.remove(index)?;
@@ -125,7 +117,7 @@ pub(super) fn remove(authority: &mut Authority, name: &str) -> Result<()> {
     Ok(())
 }
 
-fn full_name(member: &Member) -> String {
+pub(super) fn full_name(member: &Member) -> String {
     format!("{}/{}", member.role, member.name)
 }
 
@@ -141,9 +133,7 @@ fn find(authority: &Authority, name: &str) -> Result<usize> {
 
 pub(super) fn list(authority: &Authority, as_json: bool) -> Result<()> {
     let members = authority.members().iter().map(|it| (it, authority.bundle(it).display().to_string()));
-    let is_renewed = |it: &Member| {
-        authority.delegated_validity().is_some() && (it.role.is_daemon() || it.serves_operators)
-    };
+    let is_renewed = |it: &Member| authority.delegated_validity().is_some() && it.is_daemon();
     if as_json {
         let objects = members.map(|(it, path)| {
             json!({ "role": it.role, "name": it.name, "hosts": it.hosts, "expires": it.expires, "renewed": is_renewed(it), "directory": path })

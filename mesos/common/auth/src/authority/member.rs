@@ -75,6 +75,18 @@ impl Member {
             && (self.role == other.role || !self.role.is_daemon() || !other.role.is_daemon())
     }
 
+    /// Returns whether it is a master, an agent or a job server.
+    #[must_use]
+    pub fn is_daemon(&self) -> bool {
+        self.role.is_daemon() || self.serves_operators
+    }
+
+    /// Returns the serial number of its latest certificate, and those of the earlier ones that are not revoked.
+    #[must_use]
+    pub fn serials(&self) -> Option<(&String, &[String])> {
+        self.serials.split_last()
+    }
+
     /// Returns `HOST:PORT` of a master that listens on the default port.
     pub fn master_address(&self) -> String {
         if self.name.contains(':') { format!("[{}]:5050", self.name) } else { format!("{}:5050", self.name) }

@@ -68,7 +68,7 @@ pub struct Team {
     pub members: Vec<String>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Teams {
     teams: Vec<Team>,
@@ -223,7 +223,7 @@ impl Authority {
             self.members().iter().any(|member| !member.role.is_daemon() && member.name == principal);
         let is_external = principal.contains(':')
             && principal.len() <= EXTERNAL_PRINCIPAL_MAX
-            && principal.bytes().all(|byte| byte.is_ascii_graphic());
+            && !principal.contains(char::is_control);
         if !is_member && !is_external {
             return Err(Error::other(format!(
                 "'{}' is neither an operator, a framework nor an external principal such as oidc:NAME",

@@ -47,7 +47,7 @@ impl DaemonPolicy {
             allows_jsonp: flags.allow_jsonp,
             // A module may have tokens of its own.
             restricts_tokens: flags.is_secure() && flags.http_authenticators == "basic",
-            has_oidc: flags.oidc_issuer.is_some(),
+            has_oidc: flags.oidc_issuer.is_some() || flags.oidc_providers.is_some(),
         }
     }
 

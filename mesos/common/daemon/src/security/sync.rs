@@ -24,6 +24,8 @@ use crate::flags::AccessFlags;
 
 /// The path that accepts a [`SignedPolicy`] from an operator.
 pub const PUBLISH_PATH: &str = "/security/publish";
+/// The path at which a daemon sends a [`Comparison`], and gets one.
+pub const POLICY_PATH: &str = "/security/policy";
 /// The path that returns a [`Status`].
 pub const STATUS_PATH: &str = "/security/status";
 
@@ -74,6 +76,12 @@ pub struct Status {
     pub policy: Version,
     /// Its certificate.
     pub certificate: CertificateStatus,
+    /// The serial number of the certificate that the authority has issued, which renewals keep. A daemon before
+    /// release 0.1.3 reports neither that nor its hosts.
+    pub serial: Option<String>,
+    /// The hostnames and addresses in its certificate.
+    #[serde(default)]
+    pub hosts: Vec<String>,
     /// The reason that the last update failed.
     pub error: Option<String>,
 }
@@ -87,15 +95,15 @@ pub struct Version {
     pub digest: String,
 }
 
-/// The request and the response of [`POLICY_ROUTE`].
-#[derive(Debug, Serialize, Deserialize)]
-struct Comparison {
+/// The request and the response of [`POLICY_PATH`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Comparison {
     /// The sender's revision.
-    revision: u64,
+    pub revision: u64,
     /// The sender's policy, if the receiver is known to have an earlier one.
-    policy: Option<SignedPolicy>,
+    pub policy: Option<SignedPolicy>,
     /// In a response, the time until the next request.
-    interval: Option<Duration>,
+    pub interval: Option<Duration>,
 }
 
 /// The request of [`CERTIFICATE_ROUTE`]. The response is the new chain.

@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 use tracing::info;
 
 use super::{Status, Version};
+use crate::requests::AUDIT;
 
 /// A daemon's security directory. The methods that read or write files block.
 #[derive(Debug)]
@@ -40,10 +41,12 @@ impl State {
             .map(|(signed, policy)| Version { revision: policy.revision, digest: signed.digest() });
         let certificate = bundle.certificate_status(policy.as_deref().map(|(_, policy)| policy))?;
         let name = bundle.certificate.common_name.clone().unwrap_or_default();
-        Ok(Self {
-            policy,
-            status: Status { name, policy: version.unwrap_or_default(), certificate, error: None },
-        })
+        let current = bundle.current_certificate()?;
+        let serial = Some(current.subject_serial.unwrap_or(current.serial));
+        let hosts = bundle.hosts().collect();
+        let status =
+            Status { name, policy: version.unwrap_or_default(), certificate, serial, hosts, error: None };
+        Ok(Self { policy, status })
     }
 }
 
@@ -114,10 +117,17 @@ impl Directory {
     }
 
     pub(super) fn install_policy(&self, policy: &SignedPolicy) -> Result<(), InstallError> {
+        let before = self.revision();
         let files = self.files.lock();
         policy.install(&self.bundle.directory)?;
         drop(files);
         self.refresh()?;
+        let Policy { revision, author, ancestors, .. } = policy.contents()?;
+        let revisions = ancestors.into_iter().map(|it| (it.revision, it.author)).chain([(revision, author)]);
+        for (revision, principal) in revisions.filter(|(revision, _)| *revision > before) {
+            let object = format!("revision {revision}");
+            info!(target: AUDIT, call = "CHANGE_POLICY", object, principal, outcome = "done", "policy change");
+        }
         info!(revision = self.revision(), "installed a security policy");
         Ok(())
     }

@@ -11,7 +11,7 @@ use libprocess::http::{Client, HeaderMap, Method};
 use mesos_auth::Role;
 use serde::Serialize;
 use stout::error::chain;
-use tracing::{debug, warn};
+use tracing::{debug, error, warn};
 
 use super::{BODY_BYTES_MAX, CERTIFICATE_ROUTE, Comparison, Directory, ID, POLICY_ROUTE, Renewal};
 use crate::security::client_of;
@@ -141,10 +141,16 @@ impl Follower {
         } else if self.warned.is_none_or(|warned| warned.elapsed() >= WARNING_INTERVAL) {
             self.warned = Some(Instant::now());
             let seconds_left = certificate.seconds_left();
-            warn!(
-                seconds_left,
-                "security: the certificate or its CA expires soon; run 'mesos security check'"
-            );
+            if seconds_left > 0 {
+                warn!(
+                    seconds_left,
+                    "security: the certificate or its CA expires soon; run 'mesos security check'"
+                );
+            } else {
+                error!(
+                    "security: the certificate or its CA has expired; run 'mesos security rotate NAME', and copy the directory"
+                );
+            }
         }
     }
 }
