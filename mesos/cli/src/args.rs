@@ -108,6 +108,9 @@ pub(crate) enum Command {
     /// Create certificates and credentials, and check a cluster's security
     #[command(subcommand, after_help = examples::security::ALL)]
     Security(security::Security),
+    /// Log in with an OpenID Connect provider
+    #[command(after_help = examples::security::LOGIN)]
+    Login(DeviceLogin),
     /// Store secrets for the tasks of a role
     #[command(subcommand, after_help = examples::security::SECRETS)]
     Secrets(secrets::Secrets),
@@ -193,6 +196,27 @@ pub(crate) struct Master {
     pub(crate) timeout: Duration,
     #[command(flatten)]
     pub(crate) login: Login,
+}
+
+#[derive(Debug, ClapArgs)]
+pub(crate) struct DeviceLogin {
+    /// Issuer URL of the provider. Defaults to that of the last login
+    #[arg(long, value_name = "URL", requires = "client_id")]
+    pub(crate) issuer: Option<String>,
+    /// ID of the provider's client for the cluster, which must be public and allow the device flow
+    #[arg(long, value_name = "ID", requires = "issuer")]
+    pub(crate) client_id: Option<String>,
+    /// Scopes to ask for, separated by spaces
+    #[arg(
+        long,
+        value_name = "SCOPES",
+        default_value = "openid profile email offline_access",
+        requires = "issuer"
+    )]
+    pub(crate) scope: String,
+    /// Delete the stored tokens
+    #[arg(long, conflicts_with = "issuer")]
+    pub(crate) logout: bool,
 }
 
 /// Subcommands of `mesos explain`.

@@ -17,6 +17,7 @@ mod list;
 mod local;
 mod log;
 mod log_levels;
+mod login;
 mod maintenance;
 mod manual;
 mod module;
@@ -50,7 +51,11 @@ use crate::temporary::Temporary;
 /// Runs a command. If it creates a temporary directory, that is stored in `directory`, which the caller must
 /// drop only after the runtime has shut down.
 pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
+    if !matches!(command, Command::Login(_)) {
+        crate::stored_login::keep_fresh().await;
+    }
     match command {
+        Command::Login(args) => login::login(args).await?,
         Command::Run(args) => return run::run(args, directory).await,
         Command::Agents(Agents { change: Some(ChangeAgents::Gone(args)), .. }) => {
             operations::gone(args).await?

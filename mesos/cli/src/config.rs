@@ -11,6 +11,7 @@ use stout::flags::Presets;
 
 use crate::address::Address;
 use crate::leader::Leader;
+use crate::stored_login::Files;
 
 /// The contents of `~/.config/mesos/config.toml`, or of the file named by `MESOS_CONFIG`.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -23,7 +24,7 @@ pub(crate) struct Config {
     /// Default for `MESOS_JOB_SERVER`.
     job_server: Option<String>,
     /// Default for `MESOS_PRINCIPAL`.
-    principal: Option<String>,
+    pub(crate) principal: Option<String>,
     /// Default for `MESOS_SECRET`.
     secret: Option<String>,
     /// Default for `MESOS_TOKEN_FILE`, relative to the configuration file.
@@ -40,20 +41,22 @@ pub(crate) struct Config {
 }
 
 impl Config {
+    /// Returns the path of the current user's configuration, and whether they have named it.
+    pub(crate) fn path() -> Option<(PathBuf, bool)> {
+        let path = |name: &str| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
+        let usual =
+            || path("XDG_CONFIG_HOME").or_else(|| Some(path(crate::os::HOME_VARIABLE)?.join(".config")));
+        let named = path("MESOS_CONFIG").map(|named| (named, true));
+        named.or_else(|| Some((usual()?.join("mesos/config.toml"), false)))
+    }
+
     /// Loads the current user's configuration. It is empty if the default file does not exist.
     pub(crate) fn load() -> Result<Self, String> {
-        let path = |name: &str| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
-        let below = |directory: PathBuf| directory.join("mesos/config.toml");
-        let usual = || {
-            path("XDG_CONFIG_HOME")
-                .or_else(|| Some(path(crate::os::HOME_VARIABLE)?.join(".config")))
-                .map(below)
-        };
-        match (path("MESOS_CONFIG"), usual()) {
-            (Some(named), _) => Self::read(&named, true),
-            (None, Some(usual)) => Self::read(&usual, false),
-            (None, None) => Ok(Self::default()),
-        }
+        let Some((path, is_named)) = Self::path() else { return Ok(Self::default()) };
+        let mut config = Self::read(&path, is_named)?;
+        let of_login = Files::of_user().map(|files| files.token()).filter(|token| token.exists());
+        config.token_file = config.token_file.or(of_login);
+        Ok(config)
     }
 
     fn read(path: &Path, must_exist: bool) -> Result<Self, String> {
@@ -119,7 +122,7 @@ impl Config {
     }
 
     fn parse(text: &str) -> Result<Self, String> {
-        let config: Self = toml::from_str(text).map_err(|error| error.to_string().trim_end().to_owned())?;
+        let config: Self = toml::from_str(text).map_err(|error| describe(&error, text))?;
         if let Some(master) = &config.master {
             master.parse::<Leader>().map_err(|problem| format!("master: {problem}"))?;
         }
@@ -161,6 +164,15 @@ impl Config {
     }
 }
 
+/// The parser would quote the line, which may have the secret.
+fn describe(error: &toml::de::Error, text: &str) -> String {
+    let before = text.get(..error.span().map_or(0, |span| span.start)).unwrap_or_default();
+    let number = before.matches('\n').count();
+    let is_secret = text.lines().nth(number).is_some_and(|line| line.contains("secret"));
+    let problem = if is_secret { "expected secret = \"TEXT\"" } else { error.message() };
+    format!("line {}: {problem}", number + 1)
+}
+
 #[cfg(test)]
 mod tests {
     use clap::CommandFactory;
@@ -193,9 +205,11 @@ mod tests {
             ("master = 'm'", "HOST:PORT"),
             ("agent = 'zk://z:1/m'", "agent:"),
             ("=", "line 1"),
+            ("\nsecret = hunter2", "line 2"),
+            ("secret = ['hunter2']", "line 1"),
         ] {
             let problem = Config::parse(text).unwrap_err();
-            assert!(problem.contains(part), "{text}: {problem}");
+            assert!(problem.contains(part) && !problem.contains("hunter2"), "{text}: {problem}");
         }
     }
 }

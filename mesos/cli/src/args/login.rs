@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use clap::Args;
 use mesos_scheduler::{Credential, Token};
 
+use crate::stored_login::TOKEN_EXTENSION;
+
 /// Authentication options.
 #[derive(Clone, Default, Args)]
 pub(crate) struct Login {
@@ -41,7 +43,12 @@ impl Login {
     /// Returns the bearer token, if one was given.
     pub(crate) fn token(&self) -> Option<Token> {
         let text = self.token.clone().filter(|text| !text.is_empty());
-        text.map(Token::Text).or_else(|| self.token_file.clone().map(Token::File))
+        // A secret that is given takes precedence over `mesos login`.
+        let is_overridden = |path: &PathBuf| {
+            self.secret.is_some() && path.extension().is_some_and(|it| it == TOKEN_EXTENSION)
+        };
+        text.map(Token::Text)
+            .or_else(|| self.token_file.clone().filter(|path| !is_overridden(path)).map(Token::File))
     }
 
     /// Returns the credential, or `None` if no principal was given.

@@ -36,6 +36,7 @@ const DEFAULT_GRACE_PERIOD: Duration = Duration::from_secs(3);
 
 /// Launches the tasks given by the flags and prints each status update. Succeeds only if every task finishes.
 pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
+    crate::stored_login::keep_fresh().await;
     let mut interrupts = Interrupts::listen()?;
     let mut plan = match plan::plan(&flags) {
         Ok(plan) => plan,

@@ -1,6 +1,6 @@
 //! Passwords, tokens and idle connections.
 
-use std::io::{Read, Write};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::time::SystemTime;
@@ -14,6 +14,7 @@ use super::fixture::{ADMIN, Secure};
 use crate::harness::{TIMEOUT, finish, until};
 
 /// An OpenID Connect provider with one signing key at a time.
+#[derive(Clone)]
 struct Provider {
     issuer: String,
     key: Arc<Mutex<PKey<Private>>>,
@@ -23,33 +24,67 @@ fn key_id(key: &PKey<Private>) -> String {
     URL_SAFE_NO_PAD.encode(key.raw_public_key().unwrap())
 }
 
+fn read_request(stream: &TcpStream) -> String {
+    let (mut reader, mut request) = (BufReader::new(stream), String::new());
+    while reader.read_line(&mut request).is_ok_and(|length| length > 2) {}
+    let length = request.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+    let _ = reader.take(length.unwrap_or(0)).read_to_string(&mut request);
+    request
+}
+
 impl Provider {
     fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let issuer = format!("http://{}/realm", listener.local_addr().unwrap());
-        let provider =
-            Self { issuer: issuer.clone(), key: Arc::new(Mutex::new(PKey::generate_ed25519().unwrap())) };
-        let key = Arc::clone(&provider.key);
+        let provider = Self { issuer, key: Arc::new(Mutex::new(PKey::generate_ed25519().unwrap())) };
+        let served = provider.clone();
         std::thread::spawn(move || {
+            let mut grants = 0;
             for mut stream in listener.incoming().flatten() {
-                let mut request = [0; 4096];
-                let length = stream.read(&mut request).unwrap_or_default();
-                let id = key_id(&key.lock().unwrap());
-                let body =
-                    match request[..length].starts_with(b"GET /realm/.well-known/openid-configuration ") {
-                        true => json!({ "issuer": issuer, "jwks_uri": format!("{issuer}/keys") }),
-                        false => json!({ "keys": [{ "kty": "OKP", "crv": "Ed25519", "kid": id, "x": id }] }),
-                    };
+                let body = served.respond(&read_request(&stream), &mut grants);
                 let _ = write!(stream, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{body}");
             }
         });
         provider
     }
 
+    /// The user confirms the device after one request for the token. Each refresh token works once.
+    fn respond(&self, request: &str, grants: &mut u32) -> Value {
+        let url = |path: &str| format!("{}/{path}", self.issuer);
+        match request.split(' ').nth(1).unwrap_or_default() {
+            "/realm/.well-known/openid-configuration" => json!({
+                "issuer": self.issuer,
+                "jwks_uri": url("keys"),
+                "token_endpoint": url("token"),
+                "device_authorization_endpoint": url("device"),
+            }),
+            "/realm/device" => json!({
+                "device_code": "d", "user_code": "ABCD", "verification_uri": url("page"), "expires_in": 60, "interval": 1,
+            }),
+            "/realm/token" if *grants > 1 && !request.contains(&format!("refresh_token=r{grants}&")) => {
+                json!({ "error": "invalid_grant" })
+            }
+            "/realm/token" => {
+                *grants += 1;
+                let token = self.token("Zoë B", if *grants == 2 { -600 } else { 600 });
+                match *grants {
+                    1 => json!({ "error": "authorization_pending" }),
+                    _ => {
+                        json!({ "access_token": "opaque", "id_token": token, "refresh_token": format!("r{grants}") })
+                    }
+                }
+            }
+            _ => {
+                let id = key_id(&self.key.lock().unwrap());
+                json!({ "keys": [{ "kty": "OKP", "crv": "Ed25519", "kid": id, "x": id }] })
+            }
+        }
+    }
+
     fn token(&self, subject: &str, seconds_left: i64) -> String {
         let key = self.key.lock().unwrap();
         let expires = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs().saturating_add_signed(seconds_left);
-        let claims = json!({ "iss": self.issuer, "aud": "mesos", "sub": subject, "exp": expires });
+        let claims = json!({ "iss": self.issuer, "aud": "mesos", "sub": subject, "exp": expires, "access": { "groups": ["dev"] } });
         let encode = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
         let signed = format!("{}.{}", encode(json!({ "alg": "EdDSA", "kid": key_id(&key) })), encode(claims));
         let mut signer = openssl::sign::Signer::new_without_digest(&key).unwrap();
@@ -102,6 +137,64 @@ fn user_of_an_oidc_provider_works_in_a_team_with_a_token() {
     until("the new key", || (new.get(&secure.masters[0], "/state").0 == 200).then_some(()));
     assert_eq!(old.get(&secure.masters[0], "/state").0, 401);
     events.until_closed();
+}
+
+#[test]
+fn member_of_a_group_logs_in_beside_another_provider() {
+    let Some(mut secure) = Secure::init("") else { return };
+    secure.succeed("security add-principal framework jobs --job-server --host 127.0.0.1", &[]);
+    secure.succeed("security add-team web --user daemon --member oidc-group:dev --member ci:deploy", &[]);
+    let (staff, ci) = (Provider::start(), Provider::start());
+    let others = json!([{ "name": "ci", "issuer": ci.issuer, "audience": "mesos" }]);
+    let others = format!("--oidc_providers={others}");
+    let flags = [
+        "--oidc_issuer",
+        &staff.issuer,
+        "--oidc_audience=mesos",
+        "--oidc_groups_claim=access.groups",
+        &others,
+    ];
+    secure.add_master("127.0.0.1", &flags);
+    let master = secure.masters[0].address.clone();
+    secure.add_agent("127.0.0.1", &master, &flags);
+    let server = secure.node("job serve", "127.0.0.1", &[&flags[..], &["--master", &master]].concat());
+    secure.until_agents(1);
+    let config =
+        secure.scratch.file("oidc.toml", "ca_file = 'security/ca.pem'\nrole = 'web'\nuser = 'daemon'");
+    let run = |words: &str, more: &[&str]| {
+        finish(
+            secure.command(words, more).env("MESOS_CONFIG", &config).env("MESOS_JOB_SERVER", &server.address),
+        )
+    };
+
+    assert!(run("login --client-id mesos --issuer", &[&staff.issuer]).stderr.contains("ABCD"));
+    // The first token has already expired.
+    assert_eq!(run("secrets set key --file oidc.toml", &[]).code, Some(0));
+    let variable = json!({ "name": "KEY", "type": "SECRET", "secret": { "type": "REFERENCE", "reference": { "name": "key" } } });
+    let mut task =
+        crate::harness::command_task("t", &json!({ "agent_id": { "value": "" } }), r#"test -n "$KEY""#);
+    task["command"]["environment"] = json!({ "variables": [variable] });
+    task["command"]["user"] = json!("daemon");
+    let executed = run("execute --task", &[&task.to_string()]);
+    assert_eq!(executed.code, Some(0), "{executed:?}");
+    secure.scratch.file("web.toml", "name = 'web'\nkind = 'batch'\ncommand = 'true'");
+    until("the job", || run("job apply web.toml", &[]).code.filter(|code| *code == 0));
+
+    let whoami = "run --quiet --master MASTER whoami";
+    assert_eq!(run(whoami, &[]).stdout, "daemon\n");
+    assert_eq!(
+        run("run --quiet --master MASTER --token", &[&ci.token("deploy", 600), "whoami"]).stdout,
+        "daemon\n"
+    );
+    // Neither a group of another provider counts, nor one that a scheduler claims.
+    let labels = json!({ "labels": [{ "key": "mesos.groups", "value": "oidc-group:dev" }] });
+    let info = json!({ "user": "daemon", "name": "f", "role": "web", "labels": labels });
+    let subscribe = json!({ "type": "SUBSCRIBE", "subscribe": { "framework_info": info } });
+    let other = secure.client(None).with("authorization", &format!("Bearer {}", ci.token("other", 600)));
+    let (_, response) = other.post(&secure.masters[0], "/api/v1/scheduler", &subscribe.to_string());
+    assert!(response.contains("ot authorized"), "{response}");
+    run("login --logout", &[]);
+    assert_ne!(run(whoami, &[]).code, Some(0));
 }
 
 #[test]

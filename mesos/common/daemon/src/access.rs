@@ -58,7 +58,7 @@ pub enum AccessError {
         built_in: &'static str,
     },
     /// The OIDC provider's address or keys are invalid.
-    #[error("invalid flag --oidc_issuer or --oidc_jwks: {0}")]
+    #[error("invalid flag --oidc_issuer, --oidc_jwks or --oidc_providers: {0}")]
     Oidc(String),
     /// The secure profile cannot be set up.
     #[error("--profile=secure: {0}")]

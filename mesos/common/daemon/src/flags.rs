@@ -137,6 +137,13 @@ stout::flags! {
             /// URL or path of the provider's keys (JWKS). Defaults to the URL in its discovery document.
             oidc_jwks: Option<String>,
 
+            /// Claim that lists the groups of a token's user. Teams and ACLs name a group as oidc-group:NAME.
+            oidc_groups_claim: Option<String>,
+
+            /// Further OpenID Connect providers, as a JSON list. Each has a name, an issuer and an audience, and can
+            /// have principal_claim, groups_claim and jwks. Its name replaces oidc in principals and groups.
+            oidc_providers: Option<serde_json::Value>,
+
             /// Access control lists (ACLs) for authorization, as JSON in the Apache Mesos format. If unset,
             /// all actions are allowed, except with --profile=secure.
             #[flag(file, check(acls))]

@@ -99,6 +99,8 @@ struct Sender {
 impl Sender {
     fn of(request: &Request) -> Self {
         let principal = request.principal.as_ref().map(|principal| truncate(principal.to_string()));
+        // A route can be open to all, and still get a certificate.
+        let principal = principal.or_else(|| request.certificate.as_ref()?.common_name.clone());
         Self { principal, peer: request.peer }
     }
 }

@@ -134,11 +134,9 @@ impl Acls {
         let policy = match Policy::for_token_bearer(subject, action) {
             Some(policy) => policy,
             None => {
-                let principal = subject.principal.as_deref();
-                let lists = action.rules().iter().map(|rule| self.list(principal, *rule)).collect();
-                let alternative = action
-                    .alternative_rule()
-                    .map(|rule| List { default: false, ..self.list(principal, rule) });
+                let lists = action.rules().iter().map(|rule| self.list(subject, *rule)).collect();
+                let alternative =
+                    action.alternative_rule().map(|rule| List { default: false, ..self.list(subject, rule) });
                 match alternative.filter(|list| !list.entries.is_empty()) {
                     Some(alternative) => Policy::Either(lists, alternative),
                     None => Policy::Lists(lists),
@@ -148,10 +146,13 @@ impl Acls {
         ObjectApprover { policy }
     }
 
-    /// Returns the entries of a list that match `principal`. `None` is an anonymous subject.
-    fn list(&self, principal: Option<&str>, rule: Rule) -> List {
+    /// Returns the entries of a list that match a subject or one of its groups.
+    fn list(&self, subject: &Subject, rule: Rule) -> List {
         let entries = self.lists.get(rule.field).into_iter().flatten();
-        let entries = entries.filter(|acl| acl.principals.matches(principal));
+        let entries = entries.filter(|acl| {
+            acl.principals.matches(subject.principal.as_deref())
+                || subject.groups().any(|group| acl.principals.matches(Some(group)))
+        });
         let entries = entries.map(|acl| (acl.objects.clone(), acl.principals != Entity::None));
         List { rule, entries: entries.collect(), default: self.permissive }
     }
@@ -182,7 +183,8 @@ impl Acls {
     /// Returns the decision of each list for an action on a named object. All of them must allow it.
     pub fn explain(&self, principal: &str, action: Action, object: Option<&str>) -> Vec<Decision> {
         let decide = |rule: &Rule| {
-            let (list, object) = (self.list(Some(principal), *rule), object.filter(|_| rule.names_objects()));
+            let (list, object) =
+                (self.list(&Subject::named(principal), *rule), object.filter(|_| rule.names_objects()));
             let mut entries = self.lists.get(rule.field).into_iter().flatten();
             let entry = entries.position(|acl| {
                 acl.principals.matches(Some(principal)) && list.matches(&acl.objects, object)

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use mesos_api::v1::{FrameworkInfo, Label};
+
 /// The identity that requests an action: anonymous, a named principal, or the bearer of a token with claims.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Subject {
@@ -13,6 +15,35 @@ pub struct Subject {
 }
 
 impl Subject {
+    /// The claim with the groups of a principal, one on each line. An ACL entry that names a group applies to its
+    /// members. In a `FrameworkInfo`, the master keeps the groups of the scheduler in a label with this key.
+    pub const GROUPS: &str = "mesos.groups";
+
+    /// Returns the subject on whose behalf a framework acts.
+    #[must_use]
+    pub fn of_framework(info: &FrameworkInfo) -> Subject {
+        let mut labels = info.labels.iter().flat_map(|labels| &labels.labels);
+        let groups = labels.find(|label| label.key == Self::GROUPS).and_then(|label| label.value.clone());
+        let claims =
+            groups.filter(|_| info.principal.is_some()).map(|groups| (Self::GROUPS.to_owned(), groups));
+        Subject { principal: info.principal.clone(), claims: claims.into_iter().collect() }
+    }
+
+    /// Records this subject's groups in a framework, in place of any that the scheduler has claimed.
+    pub fn record_groups(&self, info: &mut FrameworkInfo) {
+        if let Some(labels) = &mut info.labels {
+            labels.labels.retain(|label| label.key != Self::GROUPS);
+        }
+        if let Some(groups) = self.claims.get(Self::GROUPS) {
+            let label = Label { key: Self::GROUPS.to_owned(), value: Some(groups.clone()) };
+            info.labels.get_or_insert_default().labels.push(label);
+        }
+    }
+
+    pub(crate) fn groups(&self) -> impl Iterator<Item = &str> {
+        self.claims.get(Self::GROUPS).into_iter().flat_map(|groups| groups.lines())
+    }
+
     /// Returns the anonymous subject, used when authentication is not required.
     #[must_use]
     pub fn unknown() -> Subject {

@@ -47,7 +47,9 @@ impl<A: Authenticator> Throttled<A> {
     async fn check(&self, request: &Request, credentials: &str) -> Result<Authentication, Failure> {
         let address = request.peer.ip();
         // A signed token cannot be guessed, and executors with tokens share one address.
-        let guess = super::bearer_token(request).is_none().then(|| self.hasher.hash_one(credentials));
+        let is_signed =
+            super::bearer_token(request).is_some_and(|token| jsonwebtoken::decode_header(token).is_ok());
+        let guess = (!is_signed).then(|| self.hasher.hash_one(credentials));
         let wait = guess.and_then(|guess| self.throttle.lock().wait(address, guess, self.started.elapsed()));
         if let Some(wait) = wait {
             self.log(request, "too many failures");
@@ -61,7 +63,11 @@ impl<A: Authenticator> Throttled<A> {
             }
             return Ok(outcome);
         };
-        self.log(request, "invalid credentials");
+        let described = challenges.iter().find_map(|challenge| challenge.split_once("error_description=\""));
+        self.log(
+            request,
+            described.map_or("invalid credentials", |(_, reason)| reason.trim_end_matches('"')),
+        );
         let delay = guess.map_or(Duration::ZERO, |guess| self.throttle.lock().fail(address, guess, now));
         Ok(Authentication::Delayed { challenges, delay })
     }

@@ -1,20 +1,18 @@
 //! The provider's public keys: discovery, download and cache.
 
-use std::net::IpAddr;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use jsonwebtoken::jwk::{Jwk, PublicKeyUse};
 use jsonwebtoken::{DecodingKey, Header};
-use libprocess::http::{Client, HeaderMap, Method};
 use parking_lot::Mutex;
 use serde::Deserialize;
-use serde::de::DeserializeOwned;
 use serde_json::Value;
 use stout::error::chain;
 use tracing::warn;
-use url::{Host, Url};
+
+use super::client;
 
 /// The age at which keys are fetched again, so that a withdrawn key stops working.
 const AGE_MAX: Duration = Duration::from_secs(300);
@@ -22,7 +20,9 @@ const AGE_MAX: Duration = Duration::from_secs(300);
 const FETCH_INTERVAL_MIN: Duration = Duration::from_secs(5);
 /// Shorter than the time that a node allows for authentication.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(4);
-const DOCUMENT_BYTES_MAX: usize = 1 << 20;
+
+/// A daemon has an authenticator for each realm, and they must agree while the provider is down.
+static CACHES: Mutex<Vec<Weak<KeyCache>>> = Mutex::new(Vec::new());
 
 /// The signing keys of a JWKS document.
 #[derive(Default)]
@@ -73,6 +73,7 @@ impl Keys {
     }
 }
 
+#[derive(PartialEq, Eq)]
 enum Source {
     /// The discovery document of this issuer.
     Discovery(String),
@@ -89,22 +90,30 @@ struct Cached {
 
 pub(super) struct KeyCache {
     source: Source,
-    client: Client,
     cached: Mutex<Cached>,
     fetching: futures::lock::Mutex<()>,
 }
 
 impl KeyCache {
-    pub(super) fn new(issuer: &str, jwks: Option<&str>) -> Result<Self, String> {
+    pub(super) fn shared(issuer: &str, jwks: Option<&str>) -> Result<Arc<Self>, String> {
+        let checked =
+            |url: &str| client::checked(url).map(|_| url.to_owned()).map_err(|error| error.to_string());
         let source = match jwks {
-            None => Source::Discovery(checked(issuer)?.to_owned()),
-            Some(url) if url.contains("://") => Source::Url(checked(url)?.to_owned()),
+            None => Source::Discovery(checked(issuer)?),
+            Some(url) if url.contains("://") => Source::Url(checked(url)?),
             Some(path) => Source::File(path.into()),
         };
         if let Source::File(path) = &source {
             read(path)?;
         }
-        Ok(Self { source, client: Client::new(), cached: Mutex::default(), fetching: Default::default() })
+        let mut caches = CACHES.lock();
+        caches.retain(|cache| cache.strong_count() > 0);
+        if let Some(existing) = caches.iter().filter_map(Weak::upgrade).find(|cache| cache.source == source) {
+            return Ok(existing);
+        }
+        let cache = Arc::new(Self { source, cached: Mutex::default(), fetching: Default::default() });
+        caches.push(Arc::downgrade(&cache));
+        Ok(cache)
     }
 
     pub(super) fn cached(&self) -> Arc<Keys> {
@@ -136,52 +145,17 @@ impl KeyCache {
     }
 
     async fn fetch(&self) -> Result<KeySet, String> {
-        #[derive(Deserialize)]
-        struct Discovery {
-            issuer: String,
-            jwks_uri: String,
-        }
-        match &self.source {
-            Source::File(path) => read(path),
-            Source::Url(url) => self.download(url).await,
+        let url = match &self.source {
+            Source::File(path) => return read(path),
+            Source::Url(url) => url.clone(),
             Source::Discovery(issuer) => {
-                let url = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-                let found: Discovery = self.download(&url).await?;
-                if found.issuer != *issuer {
-                    return Err(format!("{url} names the issuer '{}'; correct --oidc_issuer", found.issuer));
-                }
-                self.download(checked(&found.jwks_uri)?).await
+                client::discover(issuer).await.map_err(|error| chain(&error))?.jwks_uri
             }
-        }
-    }
-
-    async fn download<T: DeserializeOwned>(&self, url: &str) -> Result<T, String> {
-        let response = self.client.request(Method::GET, url, HeaderMap::new(), "").await;
-        let response = response.map_err(|error| chain(&error))?;
-        if !response.status.is_success() {
-            return Err(format!("{url} responded with {}", response.status));
-        }
-        let body = response.bytes(DOCUMENT_BYTES_MAX).await.map_err(|error| chain(&error))?;
-        serde_json::from_slice(&body).map_err(|error| format!("{url}: {error}"))
+        };
+        client::get(&url).await.map_err(|error| chain(&error))
     }
 }
 
 fn read(path: &std::path::Path) -> Result<KeySet, String> {
     mesos_auth::authority::read_json(path).map_err(|error| error.to_string())
-}
-
-/// Rejects a URL whose content the network could replace.
-fn checked(text: &str) -> Result<&str, String> {
-    let url = Url::parse(text).map_err(|error| format!("'{text}' is not a URL: {error}"))?;
-    let is_local = match url.host() {
-        Some(Host::Domain(name)) => name == "localhost",
-        Some(Host::Ipv4(ip)) => IpAddr::from(ip).is_loopback(),
-        Some(Host::Ipv6(ip)) => IpAddr::from(ip).is_loopback(),
-        None => false,
-    };
-    match url.scheme() {
-        "https" => Ok(text),
-        "http" if is_local => Ok(text),
-        _ => Err(format!("'{text}' must be an https URL")),
-    }
 }

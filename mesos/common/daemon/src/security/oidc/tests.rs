@@ -119,6 +119,7 @@ async fn invalid_claims_are_rejected_with_a_reason() {
         (json!({"email": null}), "missing or invalid"),
         (json!({"email": "a\nb"}), "missing or invalid"),
         (json!({"email_verified": false}), "not verified"),
+        (json!({"events": {"http://schemas.openid.net/event/backchannel-logout": {}}}), "not for a login"),
     ] {
         let outcome = login(&[&jwk], &token("EdDSA", &key, &claims(&changes))).await;
         assert!(outcome.contains(reason), "{changes}: {outcome}");
@@ -141,7 +142,28 @@ async fn unsigned_tokens_shared_secrets_and_weak_keys_are_rejected() {
 
 #[test]
 fn keys_are_not_fetched_without_tls() {
-    assert!(KeyCache::new("http://login.example.com", None).is_err());
-    assert!(KeyCache::new(ISSUER, Some("http://login.example.com/keys")).is_err());
-    assert!(KeyCache::new("http://127.0.0.1:5556/dex", None).is_ok());
+    assert!(KeyCache::shared("http://login.example.com", None).is_err());
+    assert!(KeyCache::shared(ISSUER, Some("http://login.example.com/keys")).is_err());
+    assert!(KeyCache::shared("http://127.0.0.1:5556/dex", None).is_ok());
+}
+
+#[test]
+fn authenticators_of_one_provider_share_its_keys() {
+    let [one, other] = [(); 2].map(|()| KeyCache::shared(ISSUER, None).unwrap());
+    assert!(Arc::ptr_eq(&one, &other));
+}
+
+#[test]
+fn providers_need_distinct_plain_names() {
+    for (name, issuer) in
+        [("oidc", "https://ci.example"), ("oidc-group", "https://ci.example"), ("ci", ISSUER)]
+    {
+        let flags = AccessFlags {
+            oidc_issuer: Some(ISSUER.to_owned()),
+            oidc_audience: Some("mesos".to_owned()),
+            oidc_providers: Some(json!([{ "name": name, "issuer": issuer, "audience": "mesos" }])),
+            ..AccessFlags::default()
+        };
+        assert!(providers::of_flags(&flags).is_err(), "{name}");
+    }
 }

@@ -1,0 +1,110 @@
+//! Requests to a provider, which honor the proxy variables.
+
+use std::net::IpAddr;
+use std::time::Duration;
+
+use reqwest::header::CONTENT_TYPE;
+use reqwest::redirect::Policy;
+use reqwest::{Client, RequestBuilder, StatusCode};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use url::{Host, Url};
+
+const DOCUMENT_BYTES_MAX: usize = 1 << 20;
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Why a provider has not responded as expected.
+#[derive(Debug, thiserror::Error)]
+pub enum ProviderError {
+    /// A URL is invalid, or the network could replace its content.
+    #[error("'{0}' must be an https URL")]
+    Url(String),
+    /// There is no response.
+    #[error(transparent)]
+    Request(#[from] reqwest::Error),
+    /// The response is not the expected JSON.
+    #[error("{url} responded with {status}, and not with the expected JSON of at most 1 MB")]
+    Response {
+        /// The URL.
+        url: String,
+        /// The status.
+        status: StatusCode,
+    },
+    /// The discovery document belongs to another issuer.
+    #[error("the provider names the issuer '{0}'; use exactly that")]
+    Issuer(String),
+}
+
+/// A provider's discovery document.
+#[derive(Debug, Deserialize)]
+pub struct Discovery {
+    issuer: String,
+    pub(super) jwks_uri: String,
+    /// Where a client gets tokens.
+    pub token_endpoint: Option<String>,
+    /// Where a client starts the device flow (RFC 8628).
+    pub device_authorization_endpoint: Option<String>,
+}
+
+/// Reads the discovery document of an issuer.
+///
+/// # Errors
+///
+/// See [`ProviderError`].
+pub async fn discover(issuer: &str) -> Result<Discovery, ProviderError> {
+    let found: Discovery =
+        get(&format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'))).await?;
+    if found.issuer == issuer { Ok(found) } else { Err(ProviderError::Issuer(found.issuer)) }
+}
+
+pub(super) async fn get<T: DeserializeOwned>(url: &str) -> Result<T, ProviderError> {
+    read(url, client(url)?.get(url), StatusCode::is_success).await
+}
+
+/// Sends a form. The body of a client error is returned too, because OAuth describes the error there.
+///
+/// # Errors
+///
+/// See [`ProviderError`].
+pub async fn post<T: DeserializeOwned>(url: &str, form: &[(&str, &str)]) -> Result<T, ProviderError> {
+    let body = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
+    let request = client(url)?.post(url).header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body);
+    read(url, request, |status| status.is_success() || status.is_client_error()).await
+}
+
+async fn read<T: DeserializeOwned>(
+    url: &str,
+    request: RequestBuilder,
+    is_expected: fn(&StatusCode) -> bool,
+) -> Result<T, ProviderError> {
+    let mut response = request.send().await?;
+    let status = response.status();
+    let unexpected = || ProviderError::Response { url: url.to_owned(), status };
+    let mut body = Vec::new();
+    while let Some(chunk) = response.chunk().await? {
+        body.extend(chunk);
+        if body.len() > DOCUMENT_BYTES_MAX {
+            return Err(unexpected());
+        }
+    }
+    serde_json::from_slice(&body).ok().filter(|_| is_expected(&status)).ok_or_else(unexpected)
+}
+
+fn client(url: &str) -> Result<Client, ProviderError> {
+    let builder = Client::builder().redirect(Policy::none()).timeout(TIMEOUT);
+    Ok(if is_local(&checked(url)?) { builder.no_proxy() } else { builder }.build()?)
+}
+
+pub(super) fn checked(text: &str) -> Result<Url, ProviderError> {
+    let is_safe = |url: &Url| url.scheme() == "https" || url.scheme() == "http" && is_local(url);
+    Url::parse(text).ok().filter(is_safe).ok_or_else(|| ProviderError::Url(text.to_owned()))
+}
+
+fn is_local(url: &Url) -> bool {
+    match url.host() {
+        Some(Host::Domain(name)) => name == "localhost",
+        Some(Host::Ipv4(ip)) => IpAddr::from(ip).is_loopback(),
+        Some(Host::Ipv6(ip)) => IpAddr::from(ip).is_loopback(),
+        None => false,
+    }
+}
