@@ -4,19 +4,21 @@ use std::fmt;
 use std::str::FromStr;
 
 const SCHEME: &str = "zk://";
+const SASL_OPTION: &str = "?sasl=digest-md5";
 
 /// The default server port.
 const PORT: u16 = 2181;
 
 /// A ZooKeeper path with its servers and optional credentials: `zk://user:password@host:port,host:port/path`.
 ///
-/// The password is redacted when the URL is displayed.
+/// With `?sasl=digest-md5` after the path, the credentials are a SASL login. The password is redacted when the URL is displayed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ZooKeeperUrl {
     servers: Vec<String>,
     path: String,
     /// `user:password`.
     credentials: Option<String>,
+    pub(crate) uses_sasl: bool,
 }
 
 /// An error from parsing a ZooKeeper URL. It omits the URL, which may contain a password.
@@ -52,7 +54,17 @@ impl ZooKeeperUrl {
     /// Returns the full URL, including the password. Use it only to connect, never for display.
     pub fn with_password(&self) -> String {
         let credentials = self.credentials.as_ref().map(|credentials| format!("{credentials}@"));
-        format!("{SCHEME}{}{}{}", credentials.unwrap_or_default(), self.servers(), self.path)
+        format!(
+            "{SCHEME}{}{}{}{}",
+            credentials.unwrap_or_default(),
+            self.servers(),
+            self.path,
+            self.options()
+        )
+    }
+
+    fn options(&self) -> &'static str {
+        if self.uses_sasl { SASL_OPTION } else { "" }
     }
 
     /// Returns the servers as `host:port,host:port`.
@@ -83,7 +95,14 @@ impl FromStr for ZooKeeperUrl {
         if credentials.is_some_and(|text| text.split_once(':').is_none_or(|(user, _)| user.is_empty())) {
             return Err(invalid("the text before the '@' is not user:password"));
         }
-        let path = path.trim_end_matches('/');
+        let uses_sasl = path.ends_with(SASL_OPTION);
+        let path = path.strip_suffix(SASL_OPTION).unwrap_or(path).trim_end_matches('/');
+        if path.contains("?sasl=") {
+            return Err(invalid("the only SASL mechanism is digest-md5"));
+        }
+        if uses_sasl && credentials.is_none() {
+            return Err(invalid("SASL needs user:password"));
+        }
         if path.is_empty() {
             return Err(invalid("the path is '/', which cannot hold a group; use a path such as /mesos"));
         }
@@ -91,7 +110,7 @@ impl FromStr for ZooKeeperUrl {
             return Err(invalid(&format!("'/{}' is not a valid path", path.escape_debug())));
         }
         let servers = hosts.split(',').map(server).collect::<Result<_, _>>()?;
-        Ok(Self { servers, path: format!("/{path}"), credentials: credentials.map(str::to_owned) })
+        Ok(Self { servers, path: format!("/{path}"), credentials: credentials.map(str::to_owned), uses_sasl })
     }
 }
 
@@ -119,7 +138,7 @@ impl fmt::Display for ZooKeeperUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let user = self.credentials.as_ref().and_then(|credentials| credentials.split_once(':'));
         let user = user.map(|(user, _)| format!("{user}:***@")).unwrap_or_default();
-        write!(f, "{SCHEME}{user}{}{}", self.servers(), self.path)
+        write!(f, "{SCHEME}{user}{}{}{}", self.servers(), self.path, self.options())
     }
 }
 

@@ -12,8 +12,14 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tempfile::TempDir;
 
-/// The class path of Debian's package.
-const CLASSES: [&str; 2] = ["/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar"];
+/// The class path of Debian's package. Its manifest omits the Netty archives that TLS requires.
+const CLASSES: [&str; 5] = [
+    "/usr/share/java/zookeeper.jar",
+    "/usr/share/java/slf4j-simple.jar",
+    "/usr/share/java/netty-codec.jar",
+    "/usr/share/java/netty-resolver.jar",
+    "/usr/share/java/netty-transport-native-unix-common.jar",
+];
 
 /// Timeout for the servers to start serving.
 const START_TIMEOUT: Duration = Duration::from_secs(90);
@@ -61,6 +67,16 @@ impl ZooKeeper {
     ///
     /// Panics if the servers do not start serving in time.
     pub fn start_at(ip: Ipv4Addr, count: usize) -> Option<Self> {
+        Self::start_with(ip, count, "")
+    }
+
+    /// Like [`start_at`](Self::start_at), with further lines in each server's configuration. If they mention SASL, the
+    /// user `mesos` has the password `sesame`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the servers do not start serving in time.
+    pub fn start_with(ip: Ipv4Addr, count: usize, settings: &str) -> Option<Self> {
         if CLASSES.iter().any(|path| !Path::new(path).exists()) {
             crate::skip("ZooKeeper is missing; install Debian's 'zookeeper'");
             return None;
@@ -68,7 +84,8 @@ impl ZooKeeper {
         let directory =
             tempfile::Builder::new().prefix("zookeeper-").tempdir().expect("a temporary directory");
         let ports: Vec<[u16; 3]> = (0..count).map(|_| [(); 3].map(|()| crate::free_port())).collect();
-        let servers = (0..count).map(|number| Server::start(directory.path(), ip, &ports, number)).collect();
+        let servers =
+            (0..count).map(|number| Server::start(directory.path(), ip, &ports, number, settings)).collect();
         let ensemble = Self { servers, directory };
         ensemble.servers.iter().for_each(Server::until_serving);
         Some(ensemble)
@@ -136,14 +153,14 @@ impl ZooKeeper {
 }
 
 impl Server {
-    fn start(directory: &Path, ip: Ipv4Addr, ports: &[[u16; 3]], number: usize) -> Self {
+    fn start(directory: &Path, ip: Ipv4Addr, ports: &[[u16; 3]], number: usize, settings: &str) -> Self {
         let own = directory.join(number.to_string());
         fs::create_dir(&own).expect("a directory");
         let [port, ..] = ports[number];
         let mut config = format!(
             "tickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=60000\nmaxClientCnxns=0\n\
              dataDir={}\nclientPort={port}\nclientPortAddress={ip}\nadmin.enableServer=false\n\
-             4lw.commands.whitelist=*\n",
+             4lw.commands.whitelist=*\n{settings}",
             own.display(),
         );
         if ports.len() > 1 {
@@ -152,6 +169,11 @@ impl Server {
             }
         }
         fs::write(own.join("zoo.cfg"), config).expect("a file");
+        let logins =
+            r#"Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_mesos="sesame"; };"#;
+        if settings.contains("SASL") {
+            fs::write(own.join("jaas.conf"), logins).expect("a file");
+        }
         fs::write(own.join("myid"), number.to_string()).expect("a file");
         Self::launch(directory, number, SocketAddrV4::new(ip, port))
     }
@@ -161,6 +183,7 @@ impl Server {
         let mut wrapper = Command::new("sh")
             .args(["-c", WRAPPER, "sh", "java", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
             .args(["-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", &CLASSES.join(":")])
+            .args(own.join("jaas.conf").exists().then_some("-Djava.security.auth.login.config=jaas.conf"))
             .args(["org.apache.zookeeper.server.quorum.QuorumPeerMain", "zoo.cfg"])
             .current_dir(&own)
             .stdin(Stdio::piped())

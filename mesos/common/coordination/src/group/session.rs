@@ -53,6 +53,11 @@ pub(super) async fn connect(
     // The oldest supported protocol version is sufficient, and newer servers accept it too.
     let connector = Client::connector().with_server_version(3, 4, 0).with_session_timeout(timeout);
     let connector = match url.credentials() {
+        Some(credentials) if url.uses_sasl => {
+            let (user, password) = credentials.split_once(':').unwrap_or((credentials, ""));
+            connector
+                .with_sasl(zookeeper_client::SaslOptions::digest_md5(user.to_owned(), password.to_owned()))
+        }
         Some(credentials) => connector.with_auth("digest", credentials.as_bytes()),
         None => connector,
     };

@@ -6,3 +6,4 @@ mod election;
 mod fixture;
 mod groups;
 mod proxy;
+mod secured;
