@@ -33,6 +33,7 @@ GATE = [
     # The steps that mostly wait come first, while the idle steps still have work.
     Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
     Step("stack", ".ci/stack", needs=(*BUILT, "stack-images"), timeout_minutes=20),
+    Step("stack-network", ".ci/stack-network", needs=BUILT, timeout_minutes=10),
     Step("survival-restarts", ".ci/survival --only restarts", needs=BUILT, timeout_minutes=30),
     Step("spark", ".ci/jvm spark", needs=(*BUILT, "install-spark"), timeout_minutes=20),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
@@ -91,6 +92,7 @@ RELEASE = [
     ),
     long_check("stack-etcd", ".ci/stack-etcd"),
     long_check("stack-programs", ".ci/stack-programs"),
+    long_check("oidc", ".ci/oidc", BUILT),
     long_check("job-seeds", "cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"),
     long_check(
         "job-server-seeds",

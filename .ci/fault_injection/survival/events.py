@@ -126,6 +126,14 @@ def reconfigure(cluster: Cluster, _: Programs) -> None:
     )
 
 
+def reload_firewall(cluster: Cluster, _: Programs) -> None:
+    cluster.run("nft flush ruleset", cluster.agent.host)
+
+
+def replace_resolver(cluster: Cluster, _: Programs) -> None:
+    cluster.run("cp /etc/resolv.conf /etc/resolv.new && mv /etc/resolv.new /etc/resolv.conf", cluster.agent.host)
+
+
 def renew_certificates(cluster: Cluster, _: Programs) -> None:
     cluster.run("mesos security rotate")
     cluster.distribute_security_directories()
@@ -202,7 +210,16 @@ RESTARTS: list[Event] = [
     restart_module,
     kill_module,
 ]
-OTHERS: list[Event] = [restart_zookeeper, failover, partition, reconfigure, renew_certificates, restore]
+OTHERS: list[Event] = [
+    restart_zookeeper,
+    failover,
+    partition,
+    reconfigure,
+    reload_firewall,
+    replace_resolver,
+    renew_certificates,
+    restore,
+]
 SECURE_ONLY: list[Event] = [renew_certificates]
 ALL = [*RESTARTS, *OTHERS, roll_back, upgrade]
 

@@ -14,6 +14,7 @@ EXTERNAL_VOLUME = "photos"
 LOCAL_VOLUMES = f"mesos/volumes/roles/{ROLE}/*"
 HOST_PATH = "/var/lib/host-data"
 CHECK = "echo checked >>$MESOS_SANDBOX/checks"
+RESOLVES = "$(getent hosts 0.plain.jobs.mesos | wc -l)"
 EDITION_2 = f"edition = 2\nimage = '{IMAGE}'\nstop_signal = 'USR1'\nenv.STOP_SIGNAL = 'USR1'\n"
 
 
@@ -59,7 +60,7 @@ def external_volume() -> dict[str, Any]:
 
 
 KINDS = [
-    Kind("plain"),
+    Kind("plain", fact=(f"echo {RESOLVES}", "1")),
     Kind("image", job=f"image = '{IMAGE}'", fact=("cat /image-name", IMAGE)),
     Kind(
         "docker",
@@ -77,7 +78,7 @@ KINDS = [
         fact=("echo $(cat shared/init peers)", f"prepared {FIRST_PORT}"),
     ),
     Kind("sidecar", Launcher.SIDECAR, fact=("cat shared/init", "prepared")),
-    Kind("bridge", job="network = 'bridge'", fact=("hostname", "bridge-0")),
+    Kind("bridge", job="network = 'bridge'", fact=(f"echo $(hostname) {RESOLVES}", "bridge-0 1")),
     Kind(
         "persistent-volume",
         job="volumes = [{ path = 'data', size = 8 }]",
