@@ -17,8 +17,8 @@ from .events import Event, Programs
 DESCRIPTION = """
 Starts one task of every kind on a highly available cluster, and applies events in turn. After each, every
 task must have the same process, limits, data and logs, respond on its port, be checked, and accept `exec`. At
-the end it must stop on its signal and leave nothing behind. Needs root, the packages of .ci/debian-packages, and
-MESOS_TEST_PYTHON (see .ci/python-clients).
+the end it must stop on its signal and leave nothing behind. Needs root, the packages of
+.ci/debian-packages, and MESOS_TEST_PYTHON (see .ci/python-clients).
 """
 EVENTS = {events.name_of(event): event for event in events.ALL}
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", REPOSITORY / "target"))

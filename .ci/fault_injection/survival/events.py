@@ -131,7 +131,8 @@ def reload_firewall(cluster: Cluster, _: Programs) -> None:
 
 
 def replace_resolver(cluster: Cluster, _: Programs) -> None:
-    cluster.run("cp /etc/resolv.conf /etc/resolv.new && mv /etc/resolv.new /etc/resolv.conf", cluster.agent.host)
+    replacement = "cp /etc/resolv.conf /etc/resolv.new && mv /etc/resolv.new /etc/resolv.conf"
+    cluster.run(replacement, cluster.agent.host)
 
 
 def renew_certificates(cluster: Cluster, _: Programs) -> None:

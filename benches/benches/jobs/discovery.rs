@@ -80,6 +80,9 @@ async fn start_dns(node: &Node, master: SocketAddr, directory: &Path) -> UdpSock
         master: watch::channel(Some(master)).1,
         client: libprocess::http::Client::builder().build(),
         credentials: Default::default(),
+        address: address.ip(),
+        broken_mappings: watch::channel(Default::default()).1,
+        standby: None,
     };
     mesos_dns::start(node, options).await.expect("failed to start the DNS server");
     let socket = bind().await;

@@ -30,7 +30,7 @@ impl Launcher {
         operator: Option<Subject>,
     ) -> Self {
         let framework = owner.map(|(framework, _)| framework.info.clone());
-        let of_framework = || framework.as_ref().map(|it| Subject::of_framework(it)).unwrap_or_default();
+        let of_framework = || framework.as_ref().map(Subject::of_framework).unwrap_or_default();
         let role = owner.and_then(|(_, executor)| {
             executor.allocated().iter().find_map(|resource| resource.allocation_role().map(str::to_owned))
         });

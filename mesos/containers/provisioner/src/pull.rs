@@ -88,7 +88,7 @@ pub(crate) enum PullerMessage {
     Layers(Vec<LayerId>),
     Progress(Progress),
     /// The whole image is in the store.
-    Image(Pulled),
+    Image(Box<Pulled>),
     Failed(String),
 }
 
@@ -163,7 +163,7 @@ impl PullError {
 pub fn pull_main(_arguments: Vec<OsString>) -> ExitCode {
     let pulled = begin().map_err(PullError::Start).and_then(|(request, agent)| pull(&request, &agent));
     let (message, result) = match pulled {
-        Ok(image) => (PullerMessage::Image(image), ExitCode::SUCCESS),
+        Ok(image) => (PullerMessage::Image(Box::new(image)), ExitCode::SUCCESS),
         Err(error) => (PullerMessage::Failed(chain(&error)), ExitCode::FAILURE),
     };
     // If the agent is gone, it later finds the layers without an image record and pulls again.

@@ -103,7 +103,7 @@ where
             return Ok(None);
         }
         match serde_json::from_slice(&line).map_err(PullerError::Message)? {
-            PullerMessage::Image(pulled) => return Ok(Some(pulled)),
+            PullerMessage::Image(pulled) => return Ok(Some(*pulled)),
             PullerMessage::Failed(problem) => return Err(PullerError::Reported(problem)),
             PullerMessage::Progress(progress) => report(progress),
             PullerMessage::Layers(layers) => {
