@@ -389,6 +389,18 @@ impl Inventory {
             .collect()
     }
 
+    /// Returns the roles that have a volume with this prefix, if the log may have lost it.
+    pub(crate) fn roles_of_inherited_volumes(&self, prefix: &str) -> BTreeSet<&str> {
+        if !self.is_log_incomplete {
+            return BTreeSet::new();
+        }
+        self.volumes
+            .iter()
+            .filter(|volume| volume.id.starts_with(prefix))
+            .map(|it| it.role.as_str())
+            .collect()
+    }
+
     pub(crate) fn has_volume_with_prefix(&self, role: &str, prefix: &str) -> bool {
         self.volumes_with_prefix(role, prefix).next().is_some()
     }

@@ -34,8 +34,17 @@ impl Scheduler {
             let user = job.spec().user.clone().or(spec.user.clone());
             !allowed(&Spec { user, ..Spec::clone(job.spec()) })
         });
-        let mut users = self.inherited_users(&spec.name).into_iter();
-        if has_foreign_remains || users.any(|user| !allowed(&Spec { user: Some(user), ..spec.clone() })) {
+        let inherited = self.unclaimed.get(&spec.name).into_iter().flat_map(|tasks| tasks.values());
+        let mut remaining =
+            inherited.filter(|found| found.is_live() || found.local_volumes(&self.inventory).is_some());
+        let has_foreign_tasks = remaining.any(|found| {
+            found.user.is_some() && !allowed(&Spec { user: found.user.clone(), ..spec.clone() })
+        });
+        // The master forgets a task that has ended, but not its volumes.
+        let roles = self.inventory.roles_of_inherited_volumes(&format!("{}.", spec.name));
+        let has_foreign_volumes = self.state.job(&spec.name).is_none()
+            && roles.into_iter().any(|role| !allowed(&Spec { role: role.to_owned(), ..spec.clone() }));
+        if has_foreign_remains || has_foreign_tasks || has_foreign_volumes {
             let text =
                 "belongs to an earlier job that you may not manage, whose tasks, volumes or clients remain";
             return Err(Error::Field(Problem::new("name", text)));

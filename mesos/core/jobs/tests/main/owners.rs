@@ -42,6 +42,17 @@ fn name_of_a_purged_job_stays_with_its_volumes() {
 }
 
 #[test]
+fn name_of_a_lost_log_stays_with_its_volumes() {
+    let mut harness = Harness::new(&["a"]);
+    let lines = format!("{DATABASE}; role = 'r'; volumes = [{{ path = 'data', size = 10 }}]");
+    harness.apply_as("ann", "db", &lines).unwrap();
+    harness.run(15);
+    purge(&mut harness, "db");
+    harness.restore(Vec::new()).run(100);
+    assert_only_ann_gets_the_name(&mut harness, &lines);
+}
+
+#[test]
 fn name_of_a_purged_job_stays_while_files_use_it() {
     let mut harness = Harness::new(&["a"]);
     harness.apply_as("ann", "db", DATABASE).unwrap();
