@@ -1,7 +1,7 @@
 //! A process that answers the containers while their agent is down.
 //!
-//! It inherits the agent's sockets, so no query is lost in between, and does nothing while an agent holds the lock
-//! file. It exits once the next agent serves, the runtime directory has no containers, or its time is up.
+//! It inherits the agent's sockets, so no query is lost in between, and does nothing while that agent runs.
+//! It exits once the next agent of any release listens, the runtime directory has no containers, or its time is up.
 
 use std::ffi::OsString;
 use std::fs::File;
@@ -9,7 +9,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 use std::sync::Arc;
 use std::time::Duration;
@@ -54,11 +54,6 @@ struct Settings {
 /// The standby takes over when this is dropped, or its process ends.
 pub(crate) struct Presence {
     _pipe: io::PipeWriter,
-    _lock: File,
-}
-
-fn lock_file(copy: &Path) -> PathBuf {
-    copy.with_extension("lock")
 }
 
 impl Standby {
@@ -72,8 +67,6 @@ impl Standby {
     ) -> io::Result<Presence> {
         let Self { mut command, containers, lifetime, subnet } = self;
         let subnet = subnet.to_string();
-        let lock = File::create(lock_file(&copy))?;
-        lock.lock_shared()?;
         let (reader, pipe) = io::pipe()?;
         command.arg(serde_json::to_string(&Settings {
             own,
@@ -88,7 +81,7 @@ impl Standby {
         command.stderr(OwnedFd::from(sockets.connections.try_clone()?));
         // The runtime reaps it.
         tokio::process::Command::from(command).spawn()?;
-        Ok(Presence { _pipe: pipe, _lock: lock })
+        Ok(Presence { _pipe: pipe })
     }
 }
 
@@ -108,7 +101,6 @@ async fn serve(settings: Settings) -> io::Result<()> {
     let Settings { own, copy, resolver_file, containers, lifetime, subnet } = settings;
     let subnet: Bridge = subnet.parse().map_err(io::Error::other)?;
     let has_containers = || std::fs::read_dir(&containers).is_ok_and(|mut entries| entries.next().is_some());
-    let has_agent = || File::open(lock_file(&copy)).is_ok_and(|file| file.try_lock().is_err());
     if !has_containers() {
         return Ok(());
     }
@@ -120,12 +112,23 @@ async fn serve(settings: Settings) -> io::Result<()> {
     let listener = Listener { address, is_container: Arc::new(move |client| subnet.contains(client)) };
     let (store, upstream) = (Store::open(copy.clone()).await, Upstream::new(resolver_file, own));
     tokio::spawn(Server::new(sockets, listener, store.into(), upstream.into(), Arc::default())?.run());
+    // Of two standbys, which take each other for an agent, only the one with this lock exits.
+    let turn = File::create(copy.with_extension("lock"))?;
     let started = Instant::now();
     loop {
+        let is_first = turn.try_lock().is_ok();
         sleep(CHECK_INTERVAL).await;
-        if has_agent() || !has_containers() || started.elapsed() > lifetime {
+        if is_first && count_sockets(address) > 1 || !has_containers() || started.elapsed() > lifetime {
             sleep(DRAIN_TIME).await;
             return Ok(());
         }
     }
+}
+
+/// Returns the number of UDP sockets that are bound to an IPv4 address.
+fn count_sockets(address: SocketAddr) -> usize {
+    let SocketAddr::V4(address) = address else { return 0 };
+    let local = format!("{:08X}:{:04X}", u32::from_ne_bytes(address.ip().octets()), address.port());
+    let table = std::fs::read_to_string("/proc/net/udp").unwrap_or_default();
+    table.lines().filter(|line| line.split_whitespace().nth(1) == Some(&local)).count()
 }

@@ -22,10 +22,13 @@
 
 pub mod capabilities;
 pub mod cgroups;
+pub mod conntrack;
 mod error;
 pub mod limits;
+pub mod links;
 pub mod mounts;
 pub mod namespaces;
+mod netlink;
 pub mod perf;
 pub mod process;
 pub mod program;

@@ -176,14 +176,29 @@ pub fn create_persistent_network(path: &Path) -> Result<(), KernelError> {
 ///
 /// Fails if the caller is not root or `work` fails.
 pub fn with_mounts_of(namespace: &File, work: impl FnOnce() -> io::Result<()> + Send) -> io::Result<()> {
-    let inside = || {
+    on_own_thread(|| {
         unshare(CloneFlags::CLONE_FS)?;
         setns(namespace, CloneFlags::CLONE_NEWNS)?;
         work()
-    };
+    })
+}
+
+/// Runs `work` on a thread in the network namespace `namespace`.
+///
+/// # Errors
+///
+/// Fails if the caller is not root or `work` fails.
+pub fn with_network_of(namespace: &File, work: impl FnOnce() -> io::Result<()> + Send) -> io::Result<()> {
+    on_own_thread(|| {
+        setns(namespace, CloneFlags::CLONE_NEWNET)?;
+        work()
+    })
+}
+
+fn on_own_thread(work: impl FnOnce() -> io::Result<()> + Send) -> io::Result<()> {
     std::thread::scope(|scope| {
-        let thread = std::thread::Builder::new().spawn_scoped(scope, inside)?;
-        thread.join().unwrap_or_else(|_| Err(io::Error::other("the thread in the mount namespace panicked")))
+        let thread = std::thread::Builder::new().spawn_scoped(scope, work)?;
+        thread.join().unwrap_or_else(|_| Err(io::Error::other("the thread in the namespace panicked")))
     })
 }
 

@@ -43,7 +43,7 @@ pub(super) fn network(bridge: Bridge) -> Network {
         "gateway": bridge.gateway().to_string(),
         "routes": [{ "dst": "0.0.0.0/0" }],
         // The leases end with a reboot, as the containers do.
-        "dataDir": format!("/run/cni/{}", bridge.device()),
+        "dataDir": data_directory(bridge),
     });
     let plugins = vec![
         json!({
@@ -59,6 +59,19 @@ pub(super) fn network(bridge: Bridge) -> Network {
         json!({ "type": "portmap", "backend": "iptables", "capabilities": { "portMappings": true } }),
     ];
     Network { name: Bridge::NETWORK_NAME.to_owned(), version: "0.4.0".to_owned(), plugins }
+}
+
+pub(super) fn data_directory(bridge: Bridge) -> String {
+    format!("/run/cni/{}", bridge.device())
+}
+
+/// Returns whether a container has lost an address, or never had it. All agents of a host share the leases.
+pub(super) fn lacks_lease(bridge: Bridge, container: &str, address: &str) -> bool {
+    let path = Path::new(&data_directory(bridge)).join(Bridge::NETWORK_NAME).join(address);
+    match std::fs::read_to_string(path) {
+        Ok(lease) => lease.lines().next() != Some(container),
+        Err(error) => error.kind() == std::io::ErrorKind::NotFound,
+    }
 }
 
 /// Attaches and detaches an empty namespace. That creates the bridge with its address, and shows that the plugins work.
@@ -87,7 +100,7 @@ pub(super) fn set_up(plugins: &Plugins, network: &Network, work_dir: &Path) -> R
 }
 
 /// Returns the MTU of the default route, or else the smallest of the other routes.
-fn host_mtu(bridge: Bridge) -> Option<u32> {
+pub(super) fn host_mtu(bridge: Bridge) -> Option<u32> {
     let table = std::fs::read_to_string("/proc/thread-self/net/route").ok()?;
     let routes = table.lines().skip(1).filter_map(|line| {
         let [device, destination, ..] = line.split_whitespace().collect::<Vec<_>>()[..] else { return None };

@@ -6,6 +6,8 @@ use std::process::Command;
 use std::time::Duration;
 
 use mesos_containerizer_api::Bridge;
+use mesos_linux::conntrack;
+use tracing::{info, warn};
 
 use crate::program;
 
@@ -43,6 +45,11 @@ pub(super) fn open(bridge: Bridge) -> io::Result<bool> {
             was_missing = true;
         }
     }
+    if was_missing
+        && let Err(error) = conntrack::forget_untranslated(&|source| bridge.contains(source.into()))
+    {
+        warn!(%error, "flows that containers have begun without the firewall rules may stay broken");
+    }
     if std::fs::read_to_string(FORWARDING)?.trim() == "0" {
         std::fs::write(FORWARDING, "1")?;
         was_missing = true;
@@ -51,14 +58,17 @@ pub(super) fn open(bridge: Bridge) -> io::Result<bool> {
 }
 
 /// The rules of the table `nat`.
+#[derive(Default)]
 pub(super) struct Translations {
     /// Each chain with a target of its rules.
     jumps: BTreeSet<(String, String)>,
-    /// The chain that has each mapping.
-    mappings: BTreeMap<Mapping, String>,
+    /// The chain of each container, in the order in which a packet visits them, with its ID if it is on the bridge.
+    containers: Vec<(String, Option<String>)>,
+    /// The mappings of each chain that apply to all addresses of the host.
+    mappings: BTreeMap<String, Vec<Mapping>>,
 }
 
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, PartialEq, Eq)]
 pub(super) struct Mapping {
     pub(super) protocol: String,
     pub(super) host_port: u16,
@@ -72,7 +82,8 @@ impl Translations {
     }
 
     fn parse(listing: &str) -> Self {
-        let mut translations = Self { jumps: BTreeSet::new(), mappings: BTreeMap::new() };
+        let mut translations = Self::default();
+        let comment = format!(r#"name: \"{}\" id: \""#, Bridge::NETWORK_NAME);
         for line in listing.lines() {
             let words: Vec<_> = line.split(' ').collect();
             let value = |option: &str| {
@@ -83,16 +94,45 @@ impl Translations {
                 let host_port = value("--dport")?.parse().ok()?;
                 Some(Mapping { protocol: value("-p")?, host_port, destination: value("--to-destination")? })
             };
-            translations.mappings.extend(mapping().map(|mapping| (mapping, chain.clone())));
+            if let Some(mapping) = mapping().filter(|_| value("-d").is_none()) {
+                translations.mappings.entry(chain.clone()).or_default().push(mapping);
+            }
+            if chain == JUMPS[0].1 {
+                let id = line.split_once(&comment).and_then(|(_, rest)| rest.split_once('\\'));
+                translations.containers.push((target.clone(), id.map(|(id, _)| id.to_owned())));
+            }
             translations.jumps.insert((chain, target));
         }
         translations
     }
 
+    fn mappings_of(&self, chain: &str) -> &[Mapping] {
+        self.mappings.get(chain).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns whether packets reach this mapping before any other of its port.
     pub(super) fn has(&self, mapping: &Mapping) -> bool {
-        let has_jump = |from: &str, to: &str| self.jumps.contains(&(from.to_owned(), to.to_owned()));
-        self.mappings.get(mapping).is_some_and(|chain| has_jump(JUMPS[0].1, chain))
-            && JUMPS.into_iter().all(|(from, to)| has_jump(from, to))
+        let mut all = self.containers.iter().flat_map(|(chain, _)| self.mappings_of(chain));
+        all.find(|it| it.protocol == mapping.protocol && it.host_port == mapping.host_port) == Some(mapping)
+            && JUMPS.into_iter().all(|(from, to)| self.jumps.contains(&(from.to_owned(), to.to_owned())))
+    }
+
+    /// Removes the mappings of containers that are gone, which saved rules bring back. `is_gone` gets a container's ID and
+    /// its address on the bridge.
+    pub(super) fn remove_stale(
+        &self,
+        bridge: Bridge,
+        is_gone: impl Fn(&str, &str) -> bool,
+    ) -> io::Result<()> {
+        for (chain, id) in &self.containers {
+            let destination = self.mappings_of(chain).first().and_then(|it| it.destination.split_once(':'));
+            let Some((id, (address, _))) = id.as_ref().zip(destination) else { continue };
+            if address.parse().is_ok_and(|address| bridge.contains(address)) && is_gone(id, address) {
+                iptables(&format!("-t nat -F {chain}"))?;
+                info!(container = id, "removed the port mappings of a container that is gone");
+            }
+        }
+        Ok(())
     }
 }
 
@@ -115,5 +155,10 @@ mod tests {
         for rule in rules {
             assert!(!Translations::parse(&rules.join("\n").replace(rule, "")).has(&mapping), "{rule}");
         }
+        let earlier = r#"-A CNI-HOSTPORT-DNAT -p udp -m comment --comment "dnat name: \"mesos-bridge\" id: \"old\"" -j CNI-DN-0
+-A CNI-DN-0 -p udp -m udp --dport 31000 -j DNAT --to-destination 172.30.0.9:53"#;
+        let hidden = Translations::parse(&format!("{earlier}\n{}", rules.join("\n")));
+        assert!(!hidden.has(&mapping));
+        assert_eq!(hidden.containers[0].1.as_deref(), Some("old"));
     }
 }

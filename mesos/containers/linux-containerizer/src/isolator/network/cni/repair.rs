@@ -1,6 +1,7 @@
-//! Restores what changes on the host take from running containers: firewall rules, and the files in `/etc`.
+//! Restores what changes on the host take from running containers: devices, firewall rules, and the files in `/etc`.
 
-use std::fs::{self, OpenOptions};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::Path;
@@ -8,13 +9,15 @@ use std::sync::PoisonError;
 use std::time::{Duration, Instant};
 
 use mesos_containerizer_api::{Bridge, BrokenMappings, Id};
+use mesos_linux::links::{self, Link};
 use mesos_linux::mounts::{PathHandle, Tree};
-use mesos_linux::namespaces::{is_namespace, with_mounts_of};
+use mesos_linux::namespaces::{is_namespace, with_mounts_of, with_network_of};
 use stout::error::chain;
 use tracing::{info, warn};
 
+use super::config::Network;
 use super::firewall::{self, Mapping, Translations};
-use super::{Cni, FILES, JOINED, Joined, NAMESPACE, RESOLVER, addresses, call, names};
+use super::{Cni, FILES, JOINED, Joined, NAMESPACE, RESOLVER, addresses, bridge, call, names};
 use crate::helper::Spec;
 use crate::isolator::BoxError;
 use crate::launch_info::{Mount, RootedPath};
@@ -60,6 +63,27 @@ impl Attached {
 
     fn exists(&self) -> bool {
         is_namespace(&self.directory.file(NAMESPACE))
+    }
+
+    /// Makes its device a port of the bridge again, with the bridge's MTU at both ends.
+    fn restore_device(&self, links: &BTreeMap<String, Link>, bridge: Link) -> io::Result<()> {
+        let interfaces = self.joined.result["interfaces"].as_array().into_iter().flatten();
+        let on_host =
+            interfaces.filter(|it| it["sandbox"].is_null()).filter_map(|it| links.get(it["name"].as_str()?));
+        let port = on_host.copied().find(|link| link.index != bridge.index);
+        let port =
+            port.ok_or_else(|| io::Error::other("its network device has been deleted; restart the task"))?;
+        if port.bridge != Some(bridge.index) {
+            port.attach_to(bridge)?;
+            info!(container = %self.id, "attached the container to the bridge again");
+        }
+        if port.mtu == bridge.mtu {
+            return Ok(());
+        }
+        with_network_of(&File::open(self.directory.file(NAMESPACE))?, || {
+            links::list()?.get(&self.joined.interface).map_or(Ok(()), |link| link.set_mtu(bridge.mtu))
+        })?;
+        port.set_mtu(bridge.mtu)
     }
 }
 
@@ -136,32 +160,24 @@ impl Cni {
                 joined,
             }));
         }
-        let reason = match self.restore_mappings(bridge, &mut attached) {
-            Ok(()) => "the firewall keeps removing its rule".to_owned(),
+        let mut detached = Vec::new();
+        let outcome = restore_devices(bridge, &mut attached, &mut detached);
+        let reason = match outcome.and(self.restore_mappings(bridge, &mut attached)) {
+            Ok(()) => "the firewall keeps removing its rule, or has another one for the port".to_owned(),
             Err(error) => chain(&*error),
         };
-        let broken = attached.iter().filter(|it| it.exists()).flat_map(Attached::mappings);
-        let host_ports: std::collections::BTreeSet<_> = broken.map(|mapping| mapping.host_port).collect();
+        let broken = attached.iter().chain(&detached).filter(|it| it.exists()).flat_map(Attached::mappings);
+        let host_ports: BTreeSet<_> = broken.map(|mapping| mapping.host_port).collect();
         if host_ports.is_empty() { BrokenMappings::default() } else { BrokenMappings { host_ports, reason } }
     }
 
     /// Leaves only the containers in `attached` whose ports are known not to work.
     fn restore_mappings(&self, bridge: Bridge, attached: &mut Vec<Attached>) -> Result<(), BoxError> {
-        if nix::net::if_::if_nametoindex(bridge.device().as_str()).is_err() {
-            return Err(format!(
-                "the device {} has been deleted; restart the agent and the task",
-                bridge.device()
-            )
-            .into());
-        }
         let opened = firewall::open(bridge);
         match &opened {
             Ok(true) => info!("restored the firewall rules of the bridge"),
             Ok(false) => {}
             Err(error) => warn!(%error, "failed to check the firewall rules of the bridge"),
-        }
-        if attached.is_empty() {
-            return Ok(());
         }
         let translations = Translations::read().inspect_err(|_| {
             // A failure to read the rules is no evidence about them.
@@ -171,6 +187,13 @@ impl Cni {
             });
         })?;
         attached.retain(|it| !it.is_mapped(&translations));
+        // A file can replace the built-in network, and keep its leases elsewhere.
+        let directory = bridge::data_directory(bridge);
+        let has_leases =
+            |it: &Network| it.plugins.first().is_some_and(|it| it["ipam"]["dataDir"] == directory);
+        if self.networks().is_ok_and(|(networks, _)| networks.iter().any(has_leases)) {
+            translations.remove_stale(bridge, |id, address| bridge::lacks_lease(bridge, id, address))?;
+        }
         if attached.is_empty() {
             return Ok(());
         }
@@ -204,6 +227,36 @@ impl Cni {
             is_news
         });
     }
+}
+
+/// Gives the bridge and its ports the host's MTU. Moves the containers that it cannot attach to `detached`.
+fn restore_devices(
+    bridge: Bridge,
+    attached: &mut Vec<Attached>,
+    detached: &mut Vec<Attached>,
+) -> Result<(), BoxError> {
+    let links = links::list()?;
+    let Some(mut device) = links.get(&bridge.device()).copied() else {
+        detached.append(attached);
+        return Err(format!("the device {} has been deleted; restart the agent", bridge.device()).into());
+    };
+    let directory = bridge::data_directory(bridge);
+    let is_built_in =
+        |it: &Attached| it.joined.network.plugins.iter().any(|it| it["ipam"]["dataDir"] == directory);
+    let mtu = bridge::host_mtu(bridge).filter(|mtu| *mtu != device.mtu && attached.iter().any(is_built_in));
+    if let Some(mtu) = mtu {
+        device.set_mtu(mtu)?;
+        device.mtu = mtu;
+    }
+    let mut outcome = Ok(());
+    detached.extend(attached.extract_if(.., |it| match it.restore_device(&links, device) {
+        Err(error) if it.exists() => {
+            outcome = Err(error.into());
+            true
+        }
+        _ => false,
+    }));
+    outcome
 }
 
 /// Keeps the inode, which containers have mounted. Padding makes the one write replace all of the old text.
