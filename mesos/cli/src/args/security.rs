@@ -325,6 +325,9 @@ pub(crate) struct AddNode {
     pub(crate) hosts: String,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
+    /// Masters or ZooKeeper URL to ask whether this directory is an outdated copy
+    #[arg(long, env = "MESOS_MASTER", value_name = "HOST:PORT", hide_env_values = true)]
+    pub(crate) master: Option<Leader>,
 }
 
 #[derive(Debug, Args)]

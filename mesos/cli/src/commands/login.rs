@@ -69,7 +69,12 @@ async fn wait_for_tokens(session: &Session, authorization: &Authorization) -> Re
     ];
     while Instant::now() < deadline {
         sleep(interval).await;
-        match client::post(&session.token_endpoint, &form).await? {
+        let response = client::post(&session.token_endpoint, &form).await;
+        let Ok(response) = response.inspect_err(|error| note(&format!("warning: {error}; trying again")))
+        else {
+            continue;
+        };
+        match response {
             Response::Granted(tokens) => return Ok(tokens),
             Response::Refused(refusal) if refusal.error == "authorization_pending" => {}
             Response::Refused(refusal) if refusal.error == "slow_down" => interval += INTERVAL,

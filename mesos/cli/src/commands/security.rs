@@ -21,14 +21,12 @@ pub(super) async fn security(command: Security) -> anyhow::Result<ExitCode> {
         Security::Check(args) => return check::check(&args).await.map(status),
         Security::Can(args) => return can::can(&args).await.map(status),
         Security::Init(args) => members::init(args)?,
-        Security::AddNode(args) => members::add_node(&args)?,
+        Security::AddNode(args) => members::add_node(&args).await?,
         Security::AddPrincipal(args) => members::add_principal(args).await?,
         Security::Rotate(args) => members::rotate(&args).await?,
         Security::Revoke(args) => revoke::revoke(&args).await?,
         Security::CatchUp(args) => catch_up::catch_up(&args).await?,
-        Security::Remove { name, change } => {
-            publish::restrict(&change, |it| members::remove(it, &name)).await?
-        }
+        Security::Remove { name, change } => members::remove(&name, &change).await?,
         Security::List { directory, json } => members::list(&Authority::open(&directory.dir)?, json)?,
         Security::Sync(change) => publish::change(&change, |_| Ok(())).await?,
         Security::Publish { directory, master } => publish::publish(&directory.dir, master.as_ref()).await?,

@@ -240,7 +240,10 @@ impl Authority {
             member.secret_sha256 = Some(crypto::sha256(secret.as_bytes()));
             write(&bundle.join("secret"), secret + "\n")?;
         }
-        if member.role == Role::Agent && (rotation.jwt_key || !bundle.join(Bundle::JWT_KEY).exists()) {
+        let unknown_key = bundle.join(catch_up::UNKNOWN_JWT_KEY);
+        let has_key = bundle.join(Bundle::JWT_KEY).exists() || unknown_key.exists();
+        if member.role == Role::Agent && (rotation.jwt_key || !has_key) {
+            stout::fs::remove_file(unknown_key)?;
             let path = bundle.join(Bundle::JWT_KEY);
             if let Some(previous) = stout::fs::read_if_exists(&path)? {
                 write(&path.with_added_extension("previous"), previous)?;
@@ -301,6 +304,9 @@ impl Authority {
         for member in self.members() {
             let bundle = self.bundle(member);
             create_directory(&bundle)?;
+            if self.stored_serial(member).is_some_and(|serial| self.state.revoked.contains(&serial)) {
+                self.discard_certificate(member)?;
+            }
             if member.role == Role::Master {
                 write(&bundle.join(Bundle::MASTERS_KEY), read(&self.directory.join(Bundle::MASTERS_KEY))?)?;
             }

@@ -2,7 +2,7 @@
 //!
 //! The signature lets any daemon pass a policy on, so it spreads even if the leading master has missed it.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::path::Path;
 
@@ -228,11 +228,7 @@ impl SignedPolicy {
     ///
     /// See [`InstallError`].
     pub fn install(&self, directory: &Path) -> Result<(), InstallError> {
-        let authorities = files::read(&directory.join(Bundle::CA))?;
-        if !self.is_signed_by_any(&X509::stack_from_pem(authorities.as_bytes()).map_err(io::Error::from)?) {
-            return Err(InstallError::Signature);
-        }
-        let policy = self.contents()?;
+        let policy = self.verified(directory)?;
         // A damaged file must not keep a revocation out.
         if let Ok(Some(own)) = Self::read(directory)
             && let Ok(installed) = own.contents()
@@ -241,6 +237,44 @@ impl SignedPolicy {
             return Err(InstallError::Outdated { installed: installed.revision, offered: policy.revision });
         }
         Ok(policy.write_all(self, directory)?)
+    }
+
+    /// Applies only the revocations and the removed principals of this policy to a daemon whose own policy is from
+    /// another copy of the authority. Calls for one directory must not overlap.
+    ///
+    /// # Errors
+    ///
+    /// See [`InstallError`].
+    pub fn apply_removals(&self, directory: &Path) -> Result<(), InstallError> {
+        let theirs = self.verified(directory)?;
+        let Some(own) = Self::read(directory)? else { return Ok(()) };
+        let mut own = own.contents()?;
+        let revoked: BTreeSet<_> = theirs.revoked.into_iter().chain(own.revoked).collect();
+        let is_revoked = |serial: &Value| serial.as_str().is_some_and(|serial| revoked.contains(serial));
+        let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
+        let (principals, kept) = (list(&own.source["principals"]), list(&theirs.credentials["credentials"]));
+        let is_removed = |entry: &Value| {
+            let holder = principals.iter().find(|it| it["name"] == entry["principal"]);
+            !kept.contains(entry) && holder.is_some_and(|it| list(&it["serials"]).iter().all(is_revoked))
+        };
+        if let Some(entries) = own.credentials.get_mut("credentials").and_then(Value::as_array_mut) {
+            entries.retain(|entry| !is_removed(entry));
+        }
+        own.revoked = revoked.into_iter().collect();
+        let stored = files::read(&directory.join(Bundle::REVOKED))?;
+        if !stored.lines().eq(&own.revoked) {
+            files::write_json(&directory.join(Bundle::CREDENTIALS), &own.credentials)?;
+            own.write_trust(directory)?;
+        }
+        Ok(())
+    }
+
+    fn verified(&self, directory: &Path) -> Result<Policy, InstallError> {
+        let authorities = files::read(&directory.join(Bundle::CA))?;
+        if !self.is_signed_by_any(&X509::stack_from_pem(authorities.as_bytes()).map_err(io::Error::from)?) {
+            return Err(InstallError::Signature);
+        }
+        Ok(self.contents()?)
     }
 
     pub(crate) fn is_signed_by_any(&self, authorities: &[X509]) -> bool {

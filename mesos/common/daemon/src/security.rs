@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use libprocess::http::{Authenticator, Certificate, Client, CombinedAuthenticator, Request};
-use libprocess::tls::Tls;
+use libprocess::tls::{Settings, Tls};
 use libprocess::{Node, NodeBuilder};
 use mesos_api::{json, redact};
 use mesos_auth::authority::read_json;
@@ -75,6 +75,13 @@ impl DaemonNode<'_> {
         let (tls, peers) = match self.transport {
             Transport::Plain if is_secure => {
                 return Err(io::Error::other("the secure profile needs 'mesos master' and 'mesos agent'"));
+            }
+            Transport::Plain
+                if Settings::from_environment().is_ok_and(|it| it.is_some_and(|it| it.require_cert)) =>
+            {
+                return Err(io::Error::other(
+                    "LIBPROCESS_SSL_REQUIRE_CERT needs 'mesos master' and 'mesos agent'",
+                ));
             }
             Transport::Plain => (None, PeerPolicy::new(None)?),
             Transport::Configured => transport(is_secure.then_some(&self.access.security_dir), self.role)?,

@@ -2,11 +2,11 @@
 
 use anyhow::{Context, Result, bail};
 use mesos_auth::SignedPolicy;
-use mesos_auth::authority::{Authority, CatchUpError, Member};
+use mesos_auth::authority::{CatchUpError, Member};
 
+use super::members::full_name;
 use super::{check, publish};
 use crate::args::security::CatchUp;
-use crate::leader::Leader;
 use crate::output::{note, plain};
 
 pub(super) async fn catch_up(args: &CatchUp) -> Result<()> {
@@ -19,6 +19,14 @@ pub(super) async fn catch_up(args: &CatchUp) -> Result<()> {
         );
     }
     policies.sort_by_cached_key(|signed| signed.contents().map_or(0, |policy| policy.revision));
+    // A policy does not list the nodes, so they are asked for their certificates.
+    let daemons = &args.daemons;
+    let in_use =
+        check::certificates(authority.directory(), &daemons.of(&args.master), &daemons.job_servers).await;
+    let in_use = in_use.inspect_err(|error| note(&format!("warning: cannot ask the nodes: {error:#}")));
+    let in_use = in_use.unwrap_or_default();
+    let mut recorded = authority.record_certificates(&in_use)?;
+    let before: Vec<_> = authority.members().iter().map(full_name).collect();
     let own = SignedPolicy::read(authority.directory())?;
     for policy in policies {
         if own.as_ref().map(|own| own.follows(&policy)).transpose()? == Some(true) {
@@ -32,34 +40,34 @@ pub(super) async fn catch_up(args: &CatchUp) -> Result<()> {
             }
             outcome => outcome?,
         }
-        note(&format!("took the members, teams and ACLs of revision {}", policy.contents()?.revision));
+        note(&format!("caught up with revision {}", policy.contents()?.revision));
     }
-    if let Err(error) = record_nodes(&mut authority, &args.master, args).await {
-        note(&format!(
-            "warning: the nodes that were added or rotated since are unknown: {error:#}; run this again"
-        ));
-    }
+    // A job server may have become a member only now.
+    recorded.extend(authority.record_certificates(&in_use)?);
     publish::save_restriction(&authority, Some(&args.master)).await?;
-    let lacks_files = |member: &&Member| authority.certificate_status(member).is_err();
-    let names: Vec<_> =
-        authority.members().iter().filter(lacks_files).map(|member| member.name.as_str()).collect();
-    if !names.is_empty() {
-        let names = plain(&check::abbreviate(&names));
-        note(&format!(
-            "these keep their files, but their subdirectories here have no key until you rotate them: {names}"
-        ));
-    }
+    let names = |is_listed: &dyn Fn(&Member) -> bool| -> Vec<String> {
+        authority.members().iter().filter(|member| is_listed(member)).map(full_name).collect()
+    };
+    let after = names(&|_| true);
+    list("recorded the certificates of", recorded.into_iter().filter(|name| after.contains(name)));
+    list(
+        "removed these; if one is a node that is only down, run this again when it is up",
+        before.into_iter().filter(|name| !after.contains(name)),
+    );
+    list(
+        "warning: these may have certificates that this copy cannot revoke; run this again when the daemons among them are up",
+        names(&|member| authority.is_unconfirmed(member)),
+    );
+    list(
+        "these keep their files, but their subdirectories here have no key until you rotate them",
+        names(&|member| authority.certificate_status(member).is_err()),
+    );
     Ok(())
 }
 
-/// A policy does not list the nodes, so they are asked for their certificates.
-async fn record_nodes(authority: &mut Authority, master: &Leader, args: &CatchUp) -> Result<()> {
-    for (role, status) in check::statuses(&args.daemons.of(master), &args.daemons.job_servers).await? {
-        let Some(serial) = status.serial.filter(|_| role.is_daemon()) else { continue };
-        let hosts = format!("{},{}", status.name, status.hosts.join(","));
-        if authority.record_node(Member::node(role, &hosts).map_err(anyhow::Error::msg)?, &serial)? {
-            note(&format!("recorded the certificate of {role}/{}", plain(&status.name)));
-        }
+fn list(text: &str, names: impl IntoIterator<Item = String>) {
+    let names: Vec<_> = names.into_iter().collect();
+    if !names.is_empty() {
+        note(&format!("{text}: {}", plain(&names.join(", "))));
     }
-    Ok(())
 }

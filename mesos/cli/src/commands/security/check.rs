@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use futures::StreamExt;
-use libprocess::http::{Method, StatusCode};
+use libprocess::http::{Certificate, Method, StatusCode};
 use mesos_api::ext::v1::{SecretCall, secret_call};
 use mesos_api::v1::agent;
 use mesos_api::v1::master::Call;
+use mesos_auth::authority::Authority;
 use mesos_auth::{CertificateStatus, DIALBACK_PATH, Role, SignedPolicy};
 use mesos_daemon::security::findings::{Daemon, Finding};
 use mesos_daemon::security::sync::{STATUS_PATH, Status, Version};
@@ -21,6 +22,7 @@ use crate::args::Master;
 use crate::args::security::{Check, JobServers};
 use crate::config::Config;
 use crate::output::{line, note, plain};
+use crate::temporary::Temporary;
 
 /// Enough for a policy to get from one daemon to the leader, and from there to the others.
 const PROPAGATION_TIME: Duration = Duration::from_secs(5);
@@ -119,6 +121,22 @@ pub(super) async fn statuses(master: &Master, job_servers: &JobServers) -> Resul
     let all = futures::stream::iter(daemons(master, job_servers).await?);
     let all = all.map(|(role, api)| async move { Some((role, status(&api).await.ok()?)) });
     Ok(all.buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter().flatten().collect())
+}
+
+/// Returns the certificate of each daemon that responds, if the authority in `directory` has issued it.
+pub(super) async fn certificates(
+    directory: &Path,
+    master: &Master,
+    job_servers: &JobServers,
+) -> Result<Vec<Certificate>> {
+    let scratch = Temporary::make()?;
+    let read = |(number, (_, api)): (usize, (Role, Api))| {
+        let (directory, file) = (directory.to_owned(), scratch.path().join(number.to_string()));
+        let address = api.url("").split('/').nth(2).unwrap_or_default().to_owned();
+        tokio::task::spawn_blocking(move || Authority::certificate_at(&directory, &address, &file))
+    };
+    let all = futures::stream::iter(daemons(master, job_servers).await?).enumerate().map(read);
+    Ok(all.buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter().flatten().flatten().collect())
 }
 
 /// Returns the name of the daemons that have this role.

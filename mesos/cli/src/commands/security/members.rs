@@ -8,7 +8,7 @@ use mesos_auth::authority::{Authority, Grants, Member, Rotation};
 use serde_json::{Value, json};
 
 use super::publish;
-use crate::args::security::{AddNode, AddPrincipal, Init, Rotate};
+use crate::args::security::{AddNode, AddPrincipal, Change, Init, Publication, Rotate};
 use crate::output::{line, note, plain, print, table};
 
 /// Returns the hosts under which this machine reaches itself.
@@ -48,8 +48,9 @@ pub(super) fn init(mut args: Init) -> Result<()> {
     line(&format!("  export MESOS_CONFIG={}\n  mesos security check", config.display()))
 }
 
-pub(super) fn add_node(args: &AddNode) -> Result<()> {
-    let mut authority = publish::open(&args.issuer.directory.dir)?;
+pub(super) async fn add_node(args: &AddNode) -> Result<()> {
+    let publication = Publication { master: args.master.clone(), no_publish: false };
+    let mut authority = publish::open_current(&args.issuer.directory.dir, &publication).await?;
     let member = Member::node(args.kind, &args.hosts).map_err(Error::msg)?;
     let bundle = authority.add(member, &Grants::default(), args.issuer.days)?;
     authority.save()?;
@@ -64,7 +65,7 @@ pub(super) async fn add_principal(args: AddPrincipal) -> Result<()> {
             "--role and --host apply only to a framework"
         ),
     }
-    let mut authority = publish::open(&args.issuer.directory.dir)?;
+    let mut authority = publish::open_current(&args.issuer.directory.dir, &args.publication).await?;
     let mut member = Member::principal(args.kind, &args.name, args.host.as_deref()).map_err(Error::msg)?;
     member.serves_operators = args.job_server;
     let roles = if args.roles.is_empty() { vec!["*".to_owned(), args.name] } else { args.roles };
@@ -78,10 +79,16 @@ pub(super) async fn add_principal(args: AddPrincipal) -> Result<()> {
 }
 
 pub(super) async fn rotate(args: &Rotate) -> Result<()> {
-    let mut authority = publish::open(&args.issuer.directory.dir)?;
+    let mut authority = publish::open_current(&args.issuer.directory.dir, &args.publication).await?;
     let selected = select(&authority, &args.names)?;
     let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key };
     let rotated = selected.into_iter().try_for_each(|index| {
+        if authority.lacks_jwt_key(&authority.members()[index]) {
+            note(match args.jwt_key {
+                true => "warning: rename this agent's jwt.key to jwt.key.previous before you copy, or its tasks fail",
+                false => "this agent must keep its own jwt.key, so copy over its directory without deleting it",
+            });
+        }
         let rotated = authority.rotate(index, rotation, args.issuer.days);
         rotated.map(|()| note(&format!("rotated {}", full_name(&authority.members()[index]))))
     });
@@ -100,7 +107,24 @@ pub(super) fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet
     names.iter().map(|name| find(authority, name)).collect()
 }
 
-pub(super) fn remove(authority: &mut Authority, name: &str) -> Result<()> {
+pub(super) async fn remove(name: &str, change: &Change) -> Result<()> {
+    let mut is_unconfirmed = false;
+    let edit = |authority: &mut Authority| {
+        is_unconfirmed =
+            find(authority, name).is_ok_and(|index| authority.is_unconfirmed(&authority.members()[index]));
+        remove_from(authority, name)
+    };
+    publish::restrict(change, edit).await?;
+    ensure!(
+        !is_unconfirmed,
+        "removed it, but another copy of this directory may have given it a certificate that is still valid; if a node \
+         registers again, run 'mesos security catch-up' and remove it again; otherwise only 'mesos security replace-ca' \
+         revokes such a certificate"
+    );
+    Ok(())
+}
+
+fn remove_from(authority: &mut Authority, name: &str) -> Result<()> {
     let is_external = name.contains(':') && find(authority, name).is_err();
     if is_external && authority.remove_external(name) {
         note(&format!("removing {} from all teams and ACLs; its groups keep their permissions", plain(name)));

@@ -35,17 +35,38 @@ pub(super) fn open(directory: &Path) -> Result<Authority> {
     Ok(authority)
 }
 
+/// Like [`open`], but fails before any change if a master shows that the directory is an outdated copy.
+pub(super) async fn open_current(directory: &Path, publication: &Publication) -> Result<Authority> {
+    let authority = open(directory)?;
+    if let Some((master, policy)) = publication.target().zip(SignedPolicy::read(directory)?) {
+        require_descent(&policy, policies(&authority, Some(master)).await.unwrap_or_default())?;
+    }
+    Ok(authority)
+}
+
+/// A master that is behind, or of an earlier release, would accept an outdated copy.
+fn require_descent(policy: &SignedPolicy, of_masters: Vec<Result<Option<SignedPolicy>>>) -> Result<()> {
+    for installed in of_masters.into_iter().flatten().flatten() {
+        ensure!(policy.follows(&installed)?, StaleDirectory);
+    }
+    Ok(())
+}
+
 /// Opens an authority, changes it and [saves](save) it.
 pub(super) async fn change(args: &Change, edit: impl FnOnce(&mut Authority) -> Result<()>) -> Result<()> {
-    let mut authority = open(&args.directory.dir)?;
+    let mut authority = open_current(&args.directory.dir, &args.publication).await?;
     edit(&mut authority)?;
     save(&authority, args.publication.target()).await
 }
 
 /// Like [`change`], for a command that is meant to take rights away, even if its own edit finds nothing left to take.
 pub(super) async fn restrict(args: &Change, edit: impl FnOnce(&mut Authority) -> Result<()>) -> Result<()> {
-    let mut authority = open(&args.directory.dir)?;
-    edit(&mut authority)?;
+    let mut authority = open_current(&args.directory.dir, &args.publication).await?;
+    edit(&mut authority).inspect_err(|_| {
+        if authority.directory().join(UNPUBLISHED).exists() {
+            note("warning: the cluster still lacks an earlier change; run 'mesos security publish'");
+        }
+    })?;
     save_restriction(&authority, args.publication.target()).await
 }
 
@@ -157,10 +178,7 @@ pub(super) async fn policies(
 /// Sends the policy to all named masters. One is enough, because it passes the policy on.
 async fn send(authority: &Authority, master: Option<&Leader>) -> Result<()> {
     let policy = SignedPolicy::read(authority.directory())?.context("the directory has no policy")?;
-    // A master that is behind, or of an earlier release, would accept an outdated copy.
-    for installed in policies(authority, master).await?.into_iter().flatten().flatten() {
-        ensure!(policy.follows(&installed)?, StaleDirectory);
-    }
+    require_descent(&policy, policies(authority, master).await?)?;
     let addresses = addresses(authority, master).await?;
     // The policy has the hashes of all secrets, so only this authority's own masters may get it.
     let client = Client::builder().tls(&Tls::new(authority.client_settings())?).build();

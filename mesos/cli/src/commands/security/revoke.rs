@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::Result;
+use libprocess::http::Certificate;
 use mesos_auth::Role;
 use mesos_auth::authority::{Authority, Member};
-use mesos_daemon::security::sync::Status;
 use tokio::time::{Instant, sleep};
 
 use super::members::{full_name, select};
@@ -19,7 +19,7 @@ const RELOAD_TIME: Duration = Duration::from_secs(5);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(super) async fn revoke(args: &Revoke) -> Result<()> {
-    let mut authority = publish::open(&args.change.directory.dir)?;
+    let mut authority = publish::open_current(&args.change.directory.dir, &args.change.publication).await?;
     let is_told = args.force || !args.names.is_empty();
     let kept = if is_told { BTreeSet::new() } else { daemons_at_risk(&authority, args).await };
     for index in select(&authority, &args.names)? {
@@ -55,10 +55,12 @@ async fn daemons_at_risk(authority: &Authority, args: &Revoke) -> BTreeSet<usize
     };
     let deadline = Instant::now() + RELOAD_TIME;
     while !at_risk.is_empty() {
-        let reports =
-            check::statuses(&args.daemons.of(master), &args.daemons.job_servers).await.unwrap_or_default();
-        at_risk.retain(|index| !uses_latest(authority, &authority.members()[*index], &reports));
-        // A status describes files, which connections use up to this much later.
+        let (directory, daemons) = (authority.directory(), &args.daemons);
+        let in_use = check::certificates(directory, &daemons.of(master), &daemons.job_servers)
+            .await
+            .unwrap_or_default();
+        at_risk.retain(|index| !uses_latest(&authority.members()[*index], &in_use));
+        // A daemon's outgoing connections use a new certificate up to this much later.
         sleep(RETRY_INTERVAL).await;
         if Instant::now() > deadline {
             break;
@@ -67,14 +69,8 @@ async fn daemons_at_risk(authority: &Authority, args: &Revoke) -> BTreeSet<usize
     at_risk
 }
 
-fn uses_latest(authority: &Authority, member: &Member, reports: &[(Role, Status)]) -> bool {
-    let is_latest = |status: &Status| match &status.serial {
-        Some(serial) => member.serials().is_some_and(|(latest, _)| latest == serial),
-        None => {
-            authority.certificate_status(member).is_ok_and(|own| own.expires == status.certificate.expires)
-        }
-    };
-    let mut own =
-        reports.iter().filter(|(role, it)| *role == member.role && it.name == member.name).peekable();
-    own.peek().is_some() && own.all(|(_, status)| is_latest(status))
+fn uses_latest(member: &Member, in_use: &[Certificate]) -> bool {
+    let latest = member.serials().map(|(latest, _)| latest);
+    let mut own = in_use.iter().filter(|it| Role::of(it) == Some((member.role, &member.name))).peekable();
+    own.peek().is_some() && own.all(|it| Some(it.subject_serial.as_ref().unwrap_or(&it.serial)) == latest)
 }

@@ -9,7 +9,7 @@ use crate::args::security::{AddTeam, Change, Membership};
 use crate::output::{line, note, plain, print, table};
 
 pub(super) async fn add(args: &AddTeam) -> Result<()> {
-    let mut authority = publish::open(&args.issuer.directory.dir)?;
+    let mut authority = publish::open_current(&args.issuer.directory.dir, &args.publication).await?;
     let user = args.user.as_ref().unwrap_or(&args.name);
     authority.add_team(&args.name, user)?;
     // Nothing is written until all names are known to be valid.

@@ -1,13 +1,22 @@
 //! Brings an outdated copy of an authority's directory up to the policy that the cluster has.
 
+use std::collections::BTreeSet;
 use std::io;
+use std::path::PathBuf;
 
+use libprocess::http::Certificate;
 use openssl::x509::X509;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Authority, MEMBERS, Member, Teams, files};
-use crate::{Bundle, SignedPolicy};
+use crate::credentials::Entry;
+use crate::{Bundle, Role, SignedPolicy, crypto};
+
+/// A file in the subdirectory of a member that may have a certificate which this directory does not know.
+const UNCONFIRMED: &str = "unconfirmed";
+/// A file in the subdirectory of an agent whose key for executor tokens this directory does not have.
+pub(super) const UNKNOWN_JWT_KEY: &str = "jwt.key.unknown";
 
 /// What a policy has of its authority's files. Nodes are left out, so that a new one needs no new policy.
 #[derive(Serialize, Deserialize)]
@@ -44,7 +53,8 @@ impl Authority {
     }
 
     /// Replaces the principals, teams and ACLs with those of the cluster's policy, so that the next revision follows
-    /// it. The revocations of both stay. If the policy does not have those, `may_keep_own` keeps this directory's.
+    /// it. The revocations of both stay. If the policy has no teams and ACLs, `may_keep_own` keeps this directory's.
+    /// [Record](Self::record_certificates) the running daemons first, because a node without a valid certificate is removed.
     ///
     /// # Errors
     ///
@@ -72,10 +82,12 @@ impl Authority {
         self.merged.extend(signed.lineage()?);
         self.state.revoked.extend(policy.revoked);
         self.issuers.delegation = policy.delegation;
-        if let Some(source) = source {
-            self.adopt(source)?;
+        match source {
+            Some(source) => self.adopt(source)?,
+            None => self.adopt_credentials(&policy.credentials, &policy.job_servers)?,
         }
-        Ok(self.drop_revoked()?)
+        self.drop_revoked()?;
+        Ok(self.members().iter().try_for_each(|member| self.discard_outdated_files(member))?)
     }
 
     fn adopt(&mut self, Source { mut principals, teams, acls }: Source) -> io::Result<()> {
@@ -95,65 +107,140 @@ impl Authority {
                 }
             }
         }
-        for member in principals {
-            if !self.bundle(&member).exists() {
-                let team = self.teams().iter().find(|team| team.members.contains(&member.name));
-                self.create_bundle(
-                    &member,
-                    team.map(|it| it.user.as_str()),
-                    team.map(|it| it.name.as_str()),
-                )?;
+        principals.into_iter().try_for_each(|member| self.take_over(member))
+    }
+
+    /// A policy of an earlier release names the principals and their secrets, but not their certificates.
+    fn adopt_credentials(&mut self, credentials: &Value, job_servers: &[String]) -> io::Result<()> {
+        let entries = Vec::<Entry>::deserialize(&credentials["credentials"])?;
+        for index in (0..self.members().len()).rev() {
+            let member = &self.members()[index];
+            if !member.role.is_daemon() && entries.iter().all(|entry| entry.principal != member.name) {
+                self.remove(index)?;
             }
-            self.state.members.push(member);
+        }
+        for Entry { principal, secret_sha256, role, .. } in entries {
+            let role = role.unwrap_or(Role::Operator);
+            let mut member = Member::principal(role, &principal, None).map_err(io::Error::other)?;
+            member.serves_operators = job_servers.contains(&principal);
+            member.secret_sha256 = secret_sha256;
+            let marker = self.marker(&member, UNCONFIRMED);
+            match self.state.members.iter_mut().find(|own| own.conflicts_with(&member)) {
+                Some(own) => own.secret_sha256 = member.secret_sha256,
+                None => self.take_over(member)?,
+            }
+            files::write(&marker, "")?;
         }
         Ok(())
     }
 
-    /// Removes the members that have no certificate left, and the revoked certificates of the others.
+    /// Adds a member that another copy has enrolled. Its subdirectory gets no new secret, which would replace its own.
+    fn take_over(&mut self, member: Member) -> io::Result<()> {
+        if !self.bundle(&member).exists() {
+            let team = self.teams().iter().find(|team| team.members.contains(&member.name));
+            let (user, role) = team.map(|it| (it.user.as_str(), it.name.as_str())).unzip();
+            let bundle = self.create_bundle(&member, user, role)?;
+            if member.serves_operators {
+                stout::fs::remove_file(bundle.join(Bundle::ZOOKEEPER))?;
+            }
+        }
+        self.state.members.push(member);
+        Ok(())
+    }
+
+    /// Forgets the revoked certificates, and the nodes that have no other.
     fn drop_revoked(&mut self) -> io::Result<()> {
         for index in (0..self.members().len()).rev() {
-            let serials = &mut self.state.members[index].serials;
-            serials.retain(|serial| !self.state.revoked.contains(serial));
-            if serials.is_empty() {
+            let member = &mut self.state.members[index];
+            member.serials.retain(|serial| !self.state.revoked.contains(serial));
+            if member.serials.is_empty() && member.role.is_daemon() {
                 self.remove(index)?;
-                continue;
-            }
-            let path = self.bundle(&self.members()[index]).join(Bundle::CERTIFICATE);
-            let certificate = libprocess::http::Certificate::read(&path).ok();
-            if certificate.is_some_and(|it| {
-                self.state.revoked.contains(it.subject_serial.as_ref().unwrap_or(&it.serial))
-            }) {
-                stout::fs::remove_file(path)?;
             }
         }
         Ok(())
     }
 
-    /// Records the certificate that a running node has, if it was issued after this copy was made. Returns whether it
-    /// was.
+    /// Deletes the files that would cut a member off if its subdirectory were copied to it.
+    fn discard_outdated_files(&self, member: &Member) -> io::Result<()> {
+        let bundle = self.bundle(member);
+        let secret = stout::fs::read_if_exists(bundle.join("secret"))?;
+        if secret.map(|secret| crypto::sha256(secret.trim_ascii())) != member.secret_sha256 {
+            stout::fs::remove_file(bundle.join("secret"))?;
+        }
+        // An operator may be using an earlier certificate for this very command.
+        let is_usable = |serial: String| match member.is_daemon() {
+            true => member.serials.last() == Some(&serial),
+            false => member.serials.contains(&serial),
+        };
+        if self.stored_serial(member).is_some_and(is_usable) {
+            return Ok(());
+        }
+        self.discard_certificate(member)?;
+        if member.role == Role::Agent {
+            stout::fs::remove_file(bundle.join(Bundle::JWT_KEY))?;
+            stout::fs::remove_file(bundle.join(Bundle::JWT_KEY).with_added_extension("previous"))?;
+            files::write(&bundle.join(UNKNOWN_JWT_KEY), "")?;
+        }
+        Ok(())
+    }
+
+    /// Records the certificates of all running daemons, and marks the other nodes as [unconfirmed](Self::is_unconfirmed).
+    /// Returns the names of those whose certificates were issued after this copy was made.
     ///
     /// # Errors
     ///
-    /// Fails if the node's subdirectory cannot be created.
-    pub fn record_node(&mut self, mut node: Member, serial: &str) -> io::Result<bool> {
-        if self.state.revoked.contains(serial) || !node.role.is_daemon() {
-            return Ok(false);
+    /// Fails if a file cannot be written.
+    pub fn record_certificates(&mut self, certificates: &[Certificate]) -> io::Result<BTreeSet<String>> {
+        for node in self.members().iter().filter(|member| member.role.is_daemon()) {
+            files::write(&self.marker(node, UNCONFIRMED), "")?;
         }
-        match self
-            .state
-            .members
-            .iter_mut()
-            .find(|member| member.role == node.role && member.name == node.name)
-        {
-            Some(known) if known.serials.iter().any(|own| own == serial) => return Ok(false),
-            Some(known) => known.serials.push(serial.to_owned()),
-            None => {
-                node.serials.push(serial.to_owned());
-                self.create_bundle(&node, None, None)?;
-                self.state.members.push(node);
+        let mut recorded = BTreeSet::new();
+        for certificate in certificates {
+            let Some((role, name)) = Role::of(certificate) else { continue };
+            let serial = certificate.subject_serial.as_ref().unwrap_or(&certificate.serial);
+            if self.state.revoked.contains(serial) {
+                continue;
+            }
+            let addresses = certificate.addresses.iter().map(ToString::to_string);
+            let hosts = Vec::from_iter(certificate.hostnames.iter().cloned().chain(addresses));
+            let is_holder = |member: &Member| member.role == role && member.name == name;
+            if role.is_daemon() && !self.members().iter().any(is_holder) {
+                let node = Member::node(role, &format!("{name},{}", hosts.join(",")));
+                self.take_over(node.map_err(io::Error::other)?)?;
+            }
+            let Some(member) = self.state.members.iter_mut().find(|member| is_holder(member)) else {
+                continue;
+            };
+            if member.hosts.is_empty() {
+                member.hosts = hosts;
+            }
+            let is_new = !member.serials.contains(serial);
+            member.serials.extend(is_new.then(|| serial.clone()));
+            let member = member.clone();
+            stout::fs::remove_file(self.marker(&member, UNCONFIRMED))?;
+            if is_new {
+                self.discard_outdated_files(&member)?;
+                recorded.insert(format!("{role}/{name}"));
             }
         }
-        Ok(true)
+        Ok(recorded)
+    }
+
+    /// Returns whether a member may have a certificate that another copy of this directory has issued, and that this one
+    /// cannot revoke.
+    #[must_use]
+    pub fn is_unconfirmed(&self, member: &Member) -> bool {
+        self.marker(member, UNCONFIRMED).exists()
+    }
+
+    /// Returns whether an agent has a key for executor tokens that its subdirectory lacks.
+    #[must_use]
+    pub fn lacks_jwt_key(&self, member: &Member) -> bool {
+        self.marker(member, UNKNOWN_JWT_KEY).exists()
+    }
+
+    fn marker(&self, member: &Member, name: &str) -> PathBuf {
+        self.bundle(member).join(name)
     }
 }
 
@@ -162,8 +249,8 @@ mod tests {
     use std::path::Path;
 
     use super::*;
-    use crate::authority::Grants;
-    use crate::{InstallError, Role};
+    use crate::InstallError;
+    use crate::authority::{Grants, Rotation};
 
     fn change(directory: &Path, edit: impl FnOnce(&mut Authority)) -> SignedPolicy {
         let mut authority = Authority::open(directory).unwrap();
@@ -216,6 +303,80 @@ mod tests {
     }
 
     #[test]
+    fn copy_offers_no_file_that_would_cut_a_rotated_agent_off() {
+        let scratch = tempfile::tempdir().unwrap();
+        let [current, old] = ["current", "old"].map(|name| scratch.path().join(name));
+        drop(Authority::create(&current).unwrap());
+        for host in ["10.0.0.1", "10.0.0.2"] {
+            let agent = Member::node(Role::Agent, host).unwrap();
+            change(&current, |it| drop(it.add(agent, &Grants::default(), 1).unwrap()));
+        }
+        copy(&current, &old);
+        let latest = change(&current, |it| {
+            it.rotate(0, Rotation::default(), 1).unwrap();
+            it.revoke_earlier(0);
+        });
+        let live = Certificate::read(&current.join("agents/10.0.0.1/cert.pem")).unwrap();
+        change(&old, |it| {
+            assert_eq!(Vec::from_iter(it.record_certificates(&[live]).unwrap()), ["agent/10.0.0.1"]);
+            it.catch_up(&latest, false).unwrap();
+            assert_eq!(
+                Vec::from_iter(it.members().iter().map(|agent| it.is_unconfirmed(agent))),
+                [false, true]
+            );
+        });
+        let files = || {
+            [Bundle::CERTIFICATE, Bundle::KEY, Bundle::JWT_KEY]
+                .map(|it| old.join("agents/10.0.0.1").join(it).exists())
+        };
+        assert_eq!(files(), [false; 3]);
+        change(&old, |it| it.rotate(0, Rotation::default(), 1).unwrap());
+        assert_eq!(files(), [true, true, false]);
+    }
+
+    #[test]
+    fn policy_of_an_earlier_release_keeps_rotated_principals() {
+        let scratch = tempfile::tempdir().unwrap();
+        let [current, old] = ["current", "old"].map(|name| scratch.path().join(name));
+        drop(Authority::create(&current).unwrap());
+        change(&current, add("ann"));
+        change(&current, add("eve"));
+        copy(&current, &old);
+        let latest = change(&current, |it| {
+            it.rotate(0, Rotation { secret: true, jwt_key: false }, 1).unwrap();
+            it.revoke_earlier(0);
+            it.remove(1).unwrap();
+            add("late")(it);
+        });
+        let released =
+            crate::Policy { source: Value::Null, ancestors: Vec::new(), ..latest.contents().unwrap() };
+        let caught_up =
+            change(&old, |it| it.catch_up(&released.sign(it.issuers.trusted()).unwrap(), true).unwrap());
+        assert_eq!(caught_up.contents().unwrap().credentials, released.credentials);
+        assert!(!old.join("operators/ann/secret").exists());
+    }
+
+    #[test]
+    fn daemon_with_a_forked_policy_applies_the_removals_of_the_other() {
+        let scratch = tempfile::tempdir().unwrap();
+        let [current, old] = ["current", "old"].map(|name| scratch.path().join(name));
+        drop(Authority::create(&current).unwrap());
+        change(&current, add("eve"));
+        copy(&current, &old);
+        let latest = change(&current, |it| it.remove(0).unwrap());
+        let daemon = scratch.path().join("daemon");
+        copy(&old, &daemon);
+        change(&old, add("ann")).install(&daemon).unwrap();
+        assert!(matches!(latest.install(&daemon), Err(InstallError::Outdated { .. })));
+        latest.apply_removals(&daemon).unwrap();
+        let read = |name| std::fs::read_to_string(daemon.join(name)).unwrap();
+        assert_eq!(read(Bundle::REVOKED).lines().count(), 1);
+        assert!(
+            read(Bundle::CREDENTIALS).contains("\"ann\"") && !read(Bundle::CREDENTIALS).contains("\"eve\"")
+        );
+    }
+
+    #[test]
     fn only_a_loss_of_rights_is_a_restriction() {
         let scratch = tempfile::tempdir().unwrap();
         drop(Authority::create(scratch.path()).unwrap());
@@ -228,8 +389,6 @@ mod tests {
         assert!(!restricts(&|it| it.join("web", "ann").unwrap()));
         assert!(!restricts(&|it| it.join("web", "oidc:bob").unwrap()));
         assert!(restricts(&|it| assert!(it.remove_external("oidc:bob"))));
-        assert!(restricts(&|it| it
-            .rotate(0, crate::authority::Rotation { secret: true, jwt_key: false }, 1)
-            .unwrap()));
+        assert!(restricts(&|it| it.rotate(0, Rotation { secret: true, jwt_key: false }, 1).unwrap()));
     }
 }

@@ -76,12 +76,6 @@ pub struct Status {
     pub policy: Version,
     /// Its certificate.
     pub certificate: CertificateStatus,
-    /// The serial number of the certificate that the authority has issued, which renewals keep. A daemon before
-    /// release 0.1.3 reports neither that nor its hosts.
-    pub serial: Option<String>,
-    /// The hostnames and addresses in its certificate.
-    #[serde(default)]
-    pub hosts: Vec<String>,
     /// The reason that the last update failed.
     pub error: Option<String>,
 }
@@ -102,6 +96,8 @@ pub struct Comparison {
     pub revision: u64,
     /// The sender's policy, if the receiver is known to have an earlier one.
     pub policy: Option<SignedPolicy>,
+    /// In a response, the digest of the sender's policy. Release 0.1.2 and earlier do not send it.
+    pub digest: Option<String>,
     /// In a response, the time until the next request.
     pub interval: Option<Duration>,
 }

@@ -41,11 +41,7 @@ impl State {
             .map(|(signed, policy)| Version { revision: policy.revision, digest: signed.digest() });
         let certificate = bundle.certificate_status(policy.as_deref().map(|(_, policy)| policy))?;
         let name = bundle.certificate.common_name.clone().unwrap_or_default();
-        let current = bundle.current_certificate()?;
-        let serial = Some(current.subject_serial.unwrap_or(current.serial));
-        let hosts = bundle.hosts().collect();
-        let status =
-            Status { name, policy: version.unwrap_or_default(), certificate, serial, hosts, error: None };
+        let status = Status { name, policy: version.unwrap_or_default(), certificate, error: None };
         Ok(Self { policy, status })
     }
 }
@@ -112,24 +108,27 @@ impl Directory {
         let mut fresh = State::read(&self.bundle, self.policy())?;
         let mut state = self.state.lock();
         fresh.status.error = state.status.error.take();
-        *state = fresh;
+        let before = std::mem::replace(&mut *state, fresh).status.policy.revision;
+        let Some(policy) = state.policy.clone().filter(|policy| policy.1.revision > before) else {
+            return Ok(());
+        };
+        drop(state);
+        audit(&policy.1, before);
         Ok(())
     }
 
     pub(super) fn install_policy(&self, policy: &SignedPolicy) -> Result<(), InstallError> {
-        let before = self.revision();
         let files = self.files.lock();
         policy.install(&self.bundle.directory)?;
         drop(files);
         self.refresh()?;
-        let Policy { revision, author, ancestors, .. } = policy.contents()?;
-        let revisions = ancestors.into_iter().map(|it| (it.revision, it.author)).chain([(revision, author)]);
-        for (revision, principal) in revisions.filter(|(revision, _)| *revision > before) {
-            let object = format!("revision {revision}");
-            info!(target: AUDIT, call = "CHANGE_POLICY", object, principal, outcome = "done", "policy change");
-        }
         info!(revision = self.revision(), "installed a security policy");
         Ok(())
+    }
+
+    pub(super) fn apply_removals(&self, policy: &SignedPolicy) -> Result<(), InstallError> {
+        let _files = self.files.lock();
+        policy.apply_removals(&self.bundle.directory)
     }
 
     pub(super) fn install_certificate(&self, chain: &str) -> io::Result<()> {
@@ -146,5 +145,16 @@ impl Directory {
         let Some(policy) = self.policy() else { return Ok(None) };
         let issuer = Issuer::of(&policy.1, &self.bundle.directory)?;
         issuer.map(|issuer| issuer.renew(old, public_key)).transpose()
+    }
+}
+
+/// Logs each revision of a policy that is later than `before`.
+fn audit(policy: &Policy, before: u64) {
+    let revisions = policy.ancestors.iter().map(|it| (it.revision, &it.author));
+    for (revision, principal) in
+        revisions.chain([(policy.revision, &policy.author)]).filter(|it| it.0 > before)
+    {
+        let object = format!("revision {revision}");
+        info!(target: AUDIT, call = "CHANGE_POLICY", object, principal, outcome = "done", "policy change");
     }
 }

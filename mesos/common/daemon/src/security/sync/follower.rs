@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use libprocess::Node;
 use libprocess::http::{Client, HeaderMap, Method};
-use mesos_auth::Role;
+use mesos_auth::{Role, SignedPolicy};
 use serde::Serialize;
 use stout::error::chain;
 use tracing::{debug, error, warn};
@@ -27,6 +27,11 @@ enum UpdateError {
     Unavailable(String),
     #[error("the leading master refused the request: {0}")]
     Refused(String),
+    #[error(
+        "its policy and the leading master's are from different copies of the authority; run 'mesos security catch-up' \
+         in the outdated copy"
+    )]
+    Forked,
     #[error("{0}")]
     Local(String),
 }
@@ -76,7 +81,9 @@ impl Follower {
         if self.directory.status().certificate.needs_renewal {
             match leader {
                 _ if self.directory.role() == Role::Master => self.with_files(renew_own).await?,
-                Some(leader) if compared.is_ok() => self.renew(leader).await?,
+                Some(leader) if matches!(compared, Ok(_) | Err(UpdateError::Forked)) => {
+                    self.renew(leader).await?
+                }
                 _ => {}
             }
         }
@@ -84,15 +91,42 @@ impl Follower {
     }
 
     async fn compare(&self, leader: SocketAddr) -> Result<Option<Duration>, UpdateError> {
-        let own = |policy| Comparison { revision: self.directory.revision(), policy, interval: None };
-        let response = self.post(leader, POLICY_ROUTE, &own(None)).await?;
-        let theirs: Comparison = serde_json::from_slice(&response).map_err(local)?;
-        if let Some(policy) = theirs.policy {
-            self.with_files(move |directory| directory.install_policy(&policy)).await?;
-        } else if let Some(policy) = self.directory.policy_after(theirs.revision) {
-            self.post(leader, POLICY_ROUTE, &own(Some(policy))).await?;
+        let own = self.directory.status().policy;
+        let mut theirs = self.exchange(leader, own.revision, None).await?;
+        let interval = theirs.interval;
+        let differs =
+            theirs.revision != own.revision || theirs.digest.as_ref().is_some_and(|it| *it != own.digest);
+        if !differs {
+            return Ok(interval);
         }
-        Ok(theirs.interval)
+        if theirs.policy.is_none() {
+            theirs = self.exchange(leader, 0, None).await?;
+        }
+        let follows = |later: &SignedPolicy, earlier| later.follows(earlier).unwrap_or(false);
+        match (self.directory.policy_after(0), theirs.policy) {
+            (None, None) => {}
+            (Some(mine), None) => drop(self.exchange(leader, own.revision, Some(mine)).await?),
+            // A master of an earlier release would take any policy with a higher revision.
+            (Some(mine), Some(theirs)) if follows(&mine, &theirs) => {
+                self.exchange(leader, own.revision, Some(mine)).await?;
+            }
+            (Some(mine), Some(theirs)) if !follows(&theirs, &mine) => {
+                self.with_files(move |directory| directory.apply_removals(&theirs)).await?;
+                return Err(UpdateError::Forked);
+            }
+            (_, Some(theirs)) => self.with_files(move |directory| directory.install_policy(&theirs)).await?,
+        }
+        Ok(interval)
+    }
+
+    async fn exchange(
+        &self,
+        leader: SocketAddr,
+        revision: u64,
+        policy: Option<SignedPolicy>,
+    ) -> Result<Comparison, UpdateError> {
+        let request = Comparison { revision, policy, ..Comparison::default() };
+        serde_json::from_slice(&self.post(leader, POLICY_ROUTE, &request).await?).map_err(local)
     }
 
     async fn renew(&self, leader: SocketAddr) -> Result<(), UpdateError> {

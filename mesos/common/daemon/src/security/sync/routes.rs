@@ -14,7 +14,7 @@ use tracing::info;
 
 use super::{
     BODY_BYTES_MAX, CERTIFICATE_ROUTE, Comparison, Directory, POLICY_ROUTE, PUBLISH_ROUTE,
-    REQUESTS_PER_SECOND, Renewal, SyncProcess,
+    REQUESTS_PER_SECOND, Renewal, SyncProcess, Version,
 };
 use crate::requests::Audit;
 
@@ -82,7 +82,8 @@ impl Server {
             .get(AGENTS)
             .and_then(|agents| Duration::try_from_secs_f64(agents / REQUESTS_PER_SECOND).ok());
         let policy = self.directory.policy_after(theirs.revision);
-        json(&Comparison { revision: self.directory.revision(), policy, interval })
+        let Version { revision, digest } = self.directory.status().policy;
+        json(&Comparison { revision, policy, digest: Some(digest), interval })
     }
 
     async fn renew(self, request: Request) -> Outcome {
