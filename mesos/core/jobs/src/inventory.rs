@@ -141,6 +141,11 @@ impl Inventory {
         self.error.is_some() || self.read_at.is_some_and(|read_at| read_at >= since)
     }
 
+    /// Returns whether the quotas have never been read, although the master may have some.
+    pub(crate) fn awaits_quotas(&self) -> bool {
+        self.read_at.is_none() && !self.is_unsupported()
+    }
+
     /// Sends the wanted request, unless another is in flight or was too recent.
     pub(crate) fn request(&mut self, step: &mut Step) {
         self.required_since = self.required_since.filter(|since| !self.is_settled_since(*since));

@@ -69,8 +69,12 @@ impl Scheduler {
         is_new_file: bool,
         allowed: Permission<'_>,
     ) -> Result<(), Error> {
-        let Some(team) = self.inventory.quotas.limited_ancestor(&spec.role) else { return Ok(()) };
         let is_administrator = || allowed(&Spec { user: Some("root".to_owned()), ..spec.clone() });
+        if self.inventory.awaits_quotas() && self.may_exceed_share(spec) && !is_administrator() {
+            let text = "a job of this size depends on its role's quota, and the master has not responded yet; try again";
+            return Err(Error::Invalid(text.to_owned()));
+        }
+        let Some(team) = self.inventory.quotas.limited_ancestor(&spec.role) else { return Ok(()) };
         match self.exceeded_share(spec, team, is_new_file).filter(|_| !is_administrator()) {
             Some((what, most)) => Err(Error::Invalid(format!(
                 "role '{team}' has a quota limit, so it can have at most {most} {what}: half of what the other roles leave"
