@@ -325,9 +325,9 @@ pub(crate) struct AddNode {
     pub(crate) hosts: String,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
-    /// Masters or ZooKeeper URL to ask whether this directory is an outdated copy
+    /// Masters or ZooKeeper URL to ask whether this directory is an outdated copy. An empty value skips that
     #[arg(long, env = "MESOS_MASTER", value_name = "HOST:PORT", hide_env_values = true)]
-    pub(crate) master: Option<Leader>,
+    pub(crate) master: Option<String>,
 }
 
 #[derive(Debug, Args)]

@@ -148,6 +148,17 @@ fn restored_copy_learns_of_later_nodes_and_the_audit_log_names_the_author() {
 }
 
 #[test]
+fn copy_from_before_the_rotation_of_a_node_cannot_remove_it() {
+    let Some(mut secure) = Secure::init("--master 127.0.0.1 --agent 127.0.0.1") else { return };
+    secure.copies = true;
+    secure.start(&[]);
+    secure.shell("cp -a security backup");
+    secure.succeed("security rotate agent/127.0.0.1", &[]);
+    secure.shell("rm -r security; mv backup security");
+    secure.fail("security remove agent/127.0.0.1", &[], "catch-up");
+}
+
+#[test]
 fn loss_of_a_right_fails_until_it_is_published() {
     let Some(mut secure) = Secure::init("") else { return };
     let nowhere = format!("--master=127.0.0.1:{}", free_port());

@@ -48,6 +48,8 @@ pub struct Authority {
     author: Option<String>,
     /// The revisions of the cluster that the next one descends from, in addition to this directory's.
     merged: Vec<Ancestor>,
+    /// A policy does not list the nodes, but a new revision shows other copies of the directory that they are outdated.
+    has_rotated_node: bool,
     _lock: File,
 }
 
@@ -116,6 +118,7 @@ impl Authority {
             acls,
             author: None,
             merged: Vec::new(),
+            has_rotated_node: false,
             _lock: lock,
         })
     }
@@ -233,6 +236,7 @@ impl Authority {
         create_directory(&bundle)?;
         let issued = self.issuers.current.issue(member, days)?;
         issued.write(&bundle.join(Bundle::CERTIFICATE), &bundle.join(Bundle::KEY))?;
+        self.has_rotated_node |= member.role.is_daemon() && !member.serials.is_empty();
         member.serials.push(issued.serial()?);
         member.expires = issued.expiry();
         if rotation.secret && !member.role.is_daemon() {
@@ -351,7 +355,7 @@ impl Authority {
             let (revision, author) = (last.revision, last.author.clone());
             let unchanged = Policy { revision, author, ancestors: last.ancestors.clone(), ..policy.clone() };
             let lineage = BTreeSet::from_iter(signed.lineage()?);
-            if unchanged == last && ancestors.is_subset(&lineage) {
+            if unchanged == last && ancestors.is_subset(&lineage) && !self.has_rotated_node {
                 return Ok((last, signed));
             }
             ancestors.extend(lineage);

@@ -51,7 +51,7 @@ pub(super) async fn catch_up(args: &CatchUp) -> Result<()> {
     let after = names(&|_| true);
     list("recorded the certificates of", recorded.into_iter().filter(|name| after.contains(name)));
     list(
-        "removed these; if one is a node that is only down, run this again when it is up",
+        "removed these; a node among them that is only down returns if you run this again when it is up",
         before.into_iter().filter(|name| !after.contains(name)),
     );
     list(

@@ -49,7 +49,8 @@ pub(super) fn init(mut args: Init) -> Result<()> {
 }
 
 pub(super) async fn add_node(args: &AddNode) -> Result<()> {
-    let publication = Publication { master: args.master.clone(), no_publish: false };
+    let master = args.master.as_deref().filter(|text| !text.is_empty()).map(str::parse).transpose();
+    let publication = Publication { master: master.map_err(Error::msg)?, no_publish: false };
     let mut authority = publish::open_current(&args.issuer.directory.dir, &publication).await?;
     let member = Member::node(args.kind, &args.hosts).map_err(Error::msg)?;
     let bundle = authority.add(member, &Grants::default(), args.issuer.days)?;
