@@ -1,10 +1,11 @@
 //! A process that answers the containers while their agent is down.
 //!
 //! It inherits the agent's sockets, so no query is lost in between, and does nothing while that agent runs.
-//! It exits once the next agent of any release listens, the runtime directory has no containers, or its time is up.
+//! It exits once the next agent of any release listens, no agent of its bridge has containers, or its time is up.
 
 use std::ffi::OsString;
 use std::fs::File;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io;
 use std::net::SocketAddr;
 use std::os::fd::{AsFd, OwnedFd};
@@ -46,7 +47,6 @@ struct Settings {
     own: Vec<SocketAddr>,
     copy: PathBuf,
     resolver_file: PathBuf,
-    containers: PathBuf,
     lifetime: Duration,
     subnet: String,
 }
@@ -66,16 +66,17 @@ impl Standby {
         resolver_file: PathBuf,
     ) -> io::Result<Presence> {
         let Self { mut command, containers, lifetime, subnet } = self;
+        // An earlier standby yields to this agent, even if it has served the containers of another.
+        let links = containers_of_all(subnet);
+        let containers = std::path::absolute(containers)?;
+        let link =
+            links.join(format!("{:x}", BuildHasherDefault::<DefaultHasher>::default().hash_one(&containers)));
+        std::fs::create_dir_all(links)?;
+        stout::fs::remove_file(&link)?;
+        std::os::unix::fs::symlink(containers, link)?;
         let subnet = subnet.to_string();
         let (reader, pipe) = io::pipe()?;
-        command.arg(serde_json::to_string(&Settings {
-            own,
-            copy,
-            resolver_file,
-            containers,
-            lifetime,
-            subnet,
-        })?);
+        command.arg(serde_json::to_string(&Settings { own, copy, resolver_file, lifetime, subnet })?);
         command.stdin(reader).process_group(0);
         command.stdout(OwnedFd::from(sockets.datagrams.try_clone()?));
         command.stderr(OwnedFd::from(sockets.connections.try_clone()?));
@@ -98,9 +99,11 @@ pub fn standby_main(arguments: &[OsString]) -> ExitCode {
 }
 
 async fn serve(settings: Settings) -> io::Result<()> {
-    let Settings { own, copy, resolver_file, containers, lifetime, subnet } = settings;
+    let Settings { own, copy, resolver_file, lifetime, subnet } = settings;
     let subnet: Bridge = subnet.parse().map_err(io::Error::other)?;
-    let has_containers = || std::fs::read_dir(&containers).is_ok_and(|mut entries| entries.next().is_some());
+    let entries = |directory: PathBuf| std::fs::read_dir(directory).into_iter().flatten().flatten();
+    let has_containers =
+        || entries(containers_of_all(subnet)).any(|link| entries(link.path()).next().is_some());
     if !has_containers() {
         return Ok(());
     }
@@ -123,6 +126,11 @@ async fn serve(settings: Settings) -> io::Result<()> {
             return Ok(());
         }
     }
+}
+
+/// Returns the directory with a link to the containers of each agent on a bridge.
+fn containers_of_all(subnet: Bridge) -> PathBuf {
+    format!("/run/cni/{}/agents", subnet.device()).into()
 }
 
 /// Returns the number of UDP sockets that are bound to an IPv4 address.

@@ -56,6 +56,7 @@ mod isolator;
 mod launch_info;
 mod launcher;
 mod logger;
+pub mod neighbors;
 mod oci_process;
 mod options;
 mod process;

@@ -1,5 +1,6 @@
 //! Starts the DNS server of `--bridge_network` and `--dns_address`.
 
+use std::net::IpAddr;
 use std::process::Command;
 use std::sync::Arc;
 
@@ -11,8 +12,9 @@ use mesos_coordination::MasterDetector;
 use mesos_daemon::security::client_of;
 use mesos_discovery::{DEFAULT_NAME, USERS_LABEL, zone_of};
 use mesos_dns::{Listener, Options, Standby};
-use mesos_linux_containerizer::BridgeHost;
+use mesos_linux_containerizer::{BridgeHost, neighbors};
 use tokio::sync::watch;
+use tracing::warn;
 
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, dns};
@@ -20,15 +22,21 @@ use crate::registration::watch_leader;
 
 const PORT: u16 = 53;
 
-/// Returns the agent's side of the bridge.
+/// Returns the agent's side of the bridge, and keeps other agents' bridges off its address.
 pub(crate) fn bridge_host(
     node: &Node,
     flags: &AgentFlags,
     broken_mappings: watch::Sender<BrokenMappings>,
 ) -> BridgeHost {
+    if let IpAddr::V4(address) = node.address().ip()
+        && (flags.access.is_secure() || flags.bridge_network.is_some())
+        && let Err(error) = neighbors::announce(address)
+    {
+        warn!(%error, "another agent on this host may map the ports of this one");
+    }
     let zone = zone_of(DEFAULT_NAME);
     BridgeHost {
-        has_ipv6_address: node.address().is_ipv6(),
+        address: Some(node.address().ip()),
         // A team's job must not take a short name from the other teams.
         domain_of_users: flags.access.is_secure().then(|| format!("{USERS_LABEL}.{zone}")),
         zone: Some(zone),

@@ -15,8 +15,8 @@ pub type PortRange = (u64, u64);
 /// The agent's side of the built-in network.
 #[derive(Debug, Clone, Default)]
 pub struct BridgeHost {
-    /// Whether clients reach the agent over IPv6, for which the bridge maps no ports.
-    pub has_ipv6_address: bool,
+    /// The address at which clients reach the agent. The bridge maps ports only on IPv4.
+    pub address: Option<std::net::IpAddr>,
     /// The DNS zone of the agent's name server, which containers search.
     pub zone: Option<String>,
     /// A domain with a subdomain for each user. With it, a container searches that of its own user, then the domains of
@@ -28,8 +28,8 @@ pub struct BridgeHost {
 
 impl PartialEq for BridgeHost {
     fn eq(&self, other: &Self) -> bool {
-        (self.has_ipv6_address, &self.zone, &self.domain_of_users)
-            == (other.has_ipv6_address, &other.zone, &other.domain_of_users)
+        (self.address, &self.zone, &self.domain_of_users)
+            == (other.address, &other.zone, &other.domain_of_users)
     }
 }
 

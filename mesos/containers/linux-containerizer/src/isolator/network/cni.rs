@@ -284,10 +284,16 @@ impl Isolator for Cni {
             }
             let maps_ports =
                 |it: &&NetworkInfo| it.name() == Bridge::NETWORK_NAME && !it.port_mappings.is_empty();
-            if self.bridge.is_some() && self.host.has_ipv6_address && named.iter().any(maps_ports) {
+            if self.bridge.is_some()
+                && self.host.address.is_some_and(|it| it.is_ipv6())
+                && named.iter().any(maps_ports)
+            {
                 return Err("the bridge maps ports only on IPv4, and the agent has an IPv6 address".into());
             }
             let joined = self.join(launch, &named)?;
+            if self.bridge.is_some() && named.iter().any(maps_ports) {
+                self.spare_neighbors(&[launch.subject.id.to_string()])?;
+            }
             self.name(launch, &joined)?;
         }
         if !has_network(launch.subject) {

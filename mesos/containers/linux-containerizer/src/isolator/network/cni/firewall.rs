@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::net::{IpAddr, Ipv4Addr};
 use std::process::Command;
 use std::time::Duration;
 
@@ -66,6 +67,8 @@ pub(super) struct Translations {
     containers: Vec<(String, Option<String>)>,
     /// The mappings of each chain that apply to all addresses of the host.
     mappings: BTreeMap<String, Vec<Mapping>>,
+    /// Each chain with an address of the host that it leaves alone.
+    spared: BTreeSet<(String, String)>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -97,6 +100,9 @@ impl Translations {
             if let Some(mapping) = mapping().filter(|_| value("-d").is_none()) {
                 translations.mappings.entry(chain.clone()).or_default().push(mapping);
             }
+            if let Some(address) = value("-d").filter(|_| target == "RETURN") {
+                translations.spared.insert((chain.clone(), address.replace("/32", "")));
+            }
             if chain == JUMPS[0].1 {
                 let id = line.split_once(&comment).and_then(|(_, rest)| rest.split_once('\\'));
                 translations.containers.push((target.clone(), id.map(|(id, _)| id.to_owned())));
@@ -110,9 +116,27 @@ impl Translations {
         self.mappings.get(chain).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns whether packets reach this mapping before any other of its port.
-    pub(super) fn has(&self, mapping: &Mapping) -> bool {
-        let mut all = self.containers.iter().flat_map(|(chain, _)| self.mappings_of(chain));
+    fn spares(&self, chain: &str, address: IpAddr) -> bool {
+        self.spared.contains(&(chain.to_owned(), address.to_string()))
+    }
+
+    /// Keeps the mappings of these containers off some addresses of the host.
+    pub(super) fn spare(&self, ids: &[String], addresses: &BTreeSet<Ipv4Addr>) -> io::Result<()> {
+        let selected =
+            self.containers.iter().filter(|(_, id)| id.as_ref().is_some_and(|id| ids.contains(id)));
+        for chain in BTreeSet::from_iter(selected.map(|(chain, _)| chain)) {
+            for address in addresses.iter().filter(|address| !self.spares(chain, (**address).into())) {
+                iptables(&format!("-t nat -I {chain} -d {address} -j RETURN"))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether packets for the agent's address reach this mapping before any other of its port.
+    pub(super) fn has(&self, mapping: &Mapping, agent: Option<IpAddr>) -> bool {
+        let chains =
+            self.containers.iter().filter(|(chain, _)| !agent.is_some_and(|it| self.spares(chain, it)));
+        let mut all = chains.flat_map(|(chain, _)| self.mappings_of(chain));
         all.find(|it| it.protocol == mapping.protocol && it.host_port == mapping.host_port) == Some(mapping)
             && JUMPS.into_iter().all(|(from, to)| self.jumps.contains(&(from.to_owned(), to.to_owned())))
     }
@@ -151,14 +175,16 @@ mod tests {
         ];
         let mapping =
             Mapping { protocol: "udp".into(), host_port: 31000, destination: "172.30.0.2:53".into() };
-        assert!(Translations::parse(&rules.join("\n")).has(&mapping));
+        assert!(Translations::parse(&rules.join("\n")).has(&mapping, None));
         for rule in rules {
-            assert!(!Translations::parse(&rules.join("\n").replace(rule, "")).has(&mapping), "{rule}");
+            assert!(!Translations::parse(&rules.join("\n").replace(rule, "")).has(&mapping, None), "{rule}");
         }
         let earlier = r#"-A CNI-HOSTPORT-DNAT -p udp -m comment --comment "dnat name: \"mesos-bridge\" id: \"old\"" -j CNI-DN-0
 -A CNI-DN-0 -p udp -m udp --dport 31000 -j DNAT --to-destination 172.30.0.9:53"#;
         let hidden = Translations::parse(&format!("{earlier}\n{}", rules.join("\n")));
-        assert!(!hidden.has(&mapping));
+        assert!(!hidden.has(&mapping, None));
         assert_eq!(hidden.containers[0].1.as_deref(), Some("old"));
+        let listing = format!("-A CNI-DN-0 -d 10.0.0.1/32 -j RETURN\n{earlier}\n{}", rules.join("\n"));
+        assert!(Translations::parse(&listing).has(&mapping, Some([10, 0, 0, 1].into())));
     }
 }

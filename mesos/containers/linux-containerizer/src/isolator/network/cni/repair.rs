@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, OpenOptions};
 use std::io;
+use std::net::IpAddr;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::Path;
 use std::sync::PoisonError;
@@ -21,6 +22,7 @@ use super::{Cni, FILES, JOINED, Joined, NAMESPACE, RESOLVER, addresses, bridge, 
 use crate::helper::Spec;
 use crate::isolator::BoxError;
 use crate::launch_info::{Mount, RootedPath};
+use crate::neighbors;
 use crate::runtime::{ContainerDir, RuntimeDir};
 use crate::volumes::own_mounts;
 
@@ -57,8 +59,8 @@ impl Attached {
         self.joined.mappings.as_array().into_iter().flatten().filter_map(parse).collect()
     }
 
-    fn is_mapped(&self, translations: &Translations) -> bool {
-        self.mappings().iter().all(|mapping| translations.has(mapping))
+    fn is_mapped(&self, translations: &Translations, agent: Option<IpAddr>) -> bool {
+        self.mappings().iter().all(|mapping| translations.has(mapping, agent))
     }
 
     fn exists(&self) -> bool {
@@ -160,12 +162,16 @@ impl Cni {
                 joined,
             }));
         }
+        let ids: Vec<_> = attached.iter().map(|it| it.id.to_string()).collect();
         let mut detached = Vec::new();
         let outcome = restore_devices(bridge, &mut attached, &mut detached);
         let reason = match outcome.and(self.restore_mappings(bridge, &mut attached)) {
             Ok(()) => "the firewall keeps removing its rule, or has another one for the port".to_owned(),
             Err(error) => chain(&*error),
         };
+        if let Err(error) = self.spare_neighbors(&ids) {
+            warn!(%error, "failed to keep the port mappings off the addresses of other agents");
+        }
         let broken = attached.iter().chain(&detached).filter(|it| it.exists()).flat_map(Attached::mappings);
         let host_ports: BTreeSet<_> = broken.map(|mapping| mapping.host_port).collect();
         if host_ports.is_empty() { BrokenMappings::default() } else { BrokenMappings { host_ports, reason } }
@@ -186,7 +192,7 @@ impl Cni {
                 it.mappings().iter().any(|mapping| known.host_ports.contains(&mapping.host_port))
             });
         })?;
-        attached.retain(|it| !it.is_mapped(&translations));
+        attached.retain(|it| !it.is_mapped(&translations, self.host.address));
         // A file can replace the built-in network, and keep its leases elsewhere.
         let directory = bridge::data_directory(bridge);
         let has_leases =
@@ -199,8 +205,15 @@ impl Cni {
         }
         let outcomes: Vec<_> = attached.iter().map(|it| self.map_again(it)).collect();
         let translations = Translations::read()?;
-        attached.retain(|it| !it.is_mapped(&translations));
+        attached.retain(|it| !it.is_mapped(&translations, self.host.address));
         outcomes.into_iter().collect()
+    }
+
+    /// A mapping covers all addresses of the host, but those of other agents have their own tasks.
+    pub(super) fn spare_neighbors(&self, ids: &[String]) -> io::Result<()> {
+        let Some(IpAddr::V4(own)) = self.host.address else { return Ok(()) };
+        let others = neighbors::others(own);
+        if others.is_empty() { Ok(()) } else { Translations::read()?.spare(ids, &others) }
     }
 
     fn map_again(&self, attached: &Attached) -> Result<(), BoxError> {

@@ -1,0 +1,41 @@
+//! The addresses of the agents that share a host. Each has ports of its own, which no other may map.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File, OpenOptions};
+use std::io;
+use std::net::Ipv4Addr;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
+
+/// The files on which this process holds a lock until it ends.
+static ANNOUNCED: Mutex<BTreeMap<Ipv4Addr, File>> = Mutex::new(BTreeMap::new());
+
+fn directory() -> io::Result<PathBuf> {
+    Ok(format!("/run/mesos-agents/net-{}", fs::metadata("/proc/self/ns/net")?.ino()).into())
+}
+
+/// Tells the other agents in this network namespace that an address is an agent's.
+///
+/// # Errors
+///
+/// Fails if the caller is not root.
+pub fn announce(address: Ipv4Addr) -> io::Result<()> {
+    let directory = directory()?;
+    fs::create_dir_all(&directory)?;
+    let file =
+        OpenOptions::new().append(true).create(true).mode(0o600).open(directory.join(address.to_string()))?;
+    file.lock_shared()?;
+    ANNOUNCED.lock().unwrap_or_else(PoisonError::into_inner).insert(address, file);
+    Ok(())
+}
+
+/// Returns the addresses of the running agents, except `own`.
+pub(crate) fn others(own: Ipv4Addr) -> BTreeSet<Ipv4Addr> {
+    let entries = directory().and_then(fs::read_dir).into_iter().flatten().flatten();
+    let running = entries.filter(|entry| File::open(entry.path()).is_ok_and(|file| file.try_lock().is_err()));
+    running
+        .filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+        .filter(|address| *address != own)
+        .collect()
+}
