@@ -51,6 +51,8 @@ impl Process for Api {
         self.add(cx, get_json("Flags"), "flags", "Returns the flags of the job server.", Self::flags);
         self.add(cx, get_json("JobList"), "v1/jobs", "Lists the jobs.", Self::list);
         self.add(cx, get_json("Status"), "v1/jobs/{name}", "Returns the status of a job.", Self::status);
+        let help = "Returns the stored versions of a job, and what each has changed.";
+        self.add(cx, get_json("History"), "v1/history/{name}", help, Self::history);
         let help = "Returns the instances of a run.";
         self.add(cx, get_json("InstanceList"), "v1/jobs/{name}/runs/{run}", help, Self::run);
         let help = "Returns the status of the leading server.";
@@ -67,7 +69,7 @@ impl Process for Api {
         self.add(cx, get_json("DrainVerdict").required_query(&["agents"]), "v1/drain", help, Self::drain);
         let help = "Returns the changes of the DNS records, for agents. It waits up to 20 seconds for one.";
         self.add(cx, get_json("DiscoveryUpdate").query(&["after"]), FEED_ROUTE, help, Self::discovery);
-        let with_file = POST.accepts("application/toml", "JobFile").query(&["change_volumes"]);
+        let with_file = post_json("JobFile").query(&["change_volumes"]);
         let help = "Returns what a job file would change (POST).";
         self.add(cx, with_file.returns(JSON, "Plan"), "v1/plan", help, Self::plan);
         self.add(
@@ -186,6 +188,14 @@ impl Api {
         respond(&request, status.await?.map(Status::with_released_spec))
     }
 
+    async fn history(self, request: Request) -> Outcome {
+        let name = parameter(&request, "name");
+        respond(
+            &request,
+            self.read(&request, VIEW, move |jobs, visible, _| jobs.history(&name, visible)).await?,
+        )
+    }
+
     async fn run(self, request: Request) -> Outcome {
         let name = parameter(&request, "name");
         let number = parameter(&request, "run").parse();
@@ -256,12 +266,9 @@ impl Api {
     async fn change(self, request: &Request, name: String, change: Change, action: &str) -> Outcome {
         let permissions = Permissions::of(&self.authorizer, request, CHANGE).await?;
         let audit = Audit::new(request, "CHANGE_JOB", format!("job {name}: {action}"));
-        let changed = async {
-            respond(
-                request,
-                permissions.run(|test| self.server.change(name.clone(), change.clone(), test)).await?,
-            )
-        };
+        let author = request.principal.as_ref().and_then(|principal| principal.value.clone());
+        let attempt = |test| self.server.change_by(author.clone(), name.clone(), change.clone(), test);
+        let changed = async { respond(request, permissions.run(attempt).await?) };
         audit.of(changed).await
     }
 

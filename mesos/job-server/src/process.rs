@@ -131,12 +131,16 @@ impl ServerProcess {
     pub(crate) fn change(
         &mut self,
         cx: &mut Context<Self>,
+        author: Option<String>,
         name: &str,
         change: Change,
         allowed: Permission<'_>,
     ) -> Result<(Rollout, Future<()>), Rejection> {
         let Role::Leader(leader) = &mut self.role else { return Err(Rejection::Standby(self.other_leader)) };
-        let rollout = leader.scheduler.change(name, change, allowed, cx.now()).map_err(Rejection::Invalid)?;
+        let rollout = leader
+            .scheduler
+            .change_by(author, name, change, allowed, cx.now())
+            .map_err(Rejection::Invalid)?;
         Ok((rollout, self.next_write(cx)))
     }
 

@@ -127,8 +127,18 @@ impl Server {
         change: Change,
         allowed: impl Fn(&Spec) -> bool + Send + 'static,
     ) -> Result<Rollout, Rejection> {
+        self.change_by(None, name, change, allowed).await
+    }
+
+    pub(crate) async fn change_by(
+        &self,
+        author: Option<String>,
+        name: String,
+        change: Change,
+        allowed: impl Fn(&Spec) -> bool + Send + 'static,
+    ) -> Result<Rollout, Rejection> {
         self.read_agents_for(name.clone(), change.clone()).await;
-        let changed = self.pid.ask(move |server, cx| server.change(cx, &name, change, &allowed));
+        let changed = self.pid.ask(move |server, cx| server.change(cx, author, &name, change, &allowed));
         let (rollout, stored) = changed.await.unwrap_or(Err(Rejection::Standby(None)))?;
         stored.await.map(|()| rollout).map_err(|_| Rejection::Interrupted)
     }

@@ -44,8 +44,8 @@ class Daemon:
         for media_type, content in operation.get("requestBody", {}).get("content", {}).items():
             if not isinstance(body, bytes):
                 self.validate(body, content)
-                encode = {"application/json": json.dumps, "application/toml": str}
-                body = encode.get(media_type, urllib.parse.urlencode)(body).encode()
+                encode = json.dumps if media_type == "application/json" else urllib.parse.urlencode
+                body = encode(body).encode()
             request.data = body
             request.add_header("Content-Type", media_type)
         try:
@@ -74,10 +74,11 @@ class Daemon:
 
 
 def use_jobs(jobs):
-    service = """name = "web"\ncommand = "exec sleep 1000"\nports.http = 0\nresources.mem = 32"""
+    service = {"name": "web", "command": "exec sleep 1000", "ports": {"http": 0}, "resources": {"mem": 32}}
     jobs.call("post", "/jobs/v1/plan", service)
     jobs.call("post", "/jobs/v1/apply", service)
-    jobs.call("post", "/jobs/v1/apply", 'name = "once"\nkind = "batch"\ncommand = "true"\nresources.mem = 32')
+    once = b'name = "once"\nkind = "batch"\ncommand = "true"\nresources.mem = 32'
+    jobs.call("post", "/jobs/v1/apply", once)
     while not jobs.call("get", "/jobs/v1/endpoints", job="web"):
         time.sleep(0.1)
     jobs.call("get", "/jobs/v1/endpoints", format="prometheus")
@@ -85,6 +86,7 @@ def use_jobs(jobs):
     jobs.call("get", "/jobs/v1/drain", agents="a,b")
     jobs.call("get", "/jobs/v1/jobs/{name}/runs/{run}", name="once", run=1)
     jobs.call("post", "/jobs/v1/jobs/{name}/{action}", {"count": 1}, name="web", action="scale")
+    jobs.call("get", "/jobs/v1/history/{name}", name="web")
     jobs.call("post", "/jobs/v1/backup")
     jobs.call("post", "/jobs/v1/stop-waiting")
     return jobs.call("get", "/jobs/v1/jobs/{name}", name="web")

@@ -127,6 +127,22 @@ impl Scheduler {
         allowed: Permission<'_>,
         now: Time,
     ) -> Result<Rollout, Error> {
+        self.change_by(None, name, change, allowed, now)
+    }
+
+    /// Like [`change`](Self::change), and records the principal as the author of a new version.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the change is invalid or not allowed.
+    pub fn change_by(
+        &mut self,
+        author: Option<String>,
+        name: &str,
+        change: Change,
+        allowed: Permission<'_>,
+        now: Time,
+    ) -> Result<Rollout, Error> {
         let spec = self.admit(name, &change, allowed)?;
         if self.state.identity.framework_id.is_none() && self.state.live_jobs().next().is_none() {
             // The first job makes the server register, and its predecessor may have disconnected by now.
@@ -137,6 +153,7 @@ impl Scheduler {
             self.approved_claims.extend(users.map(|user| (name.to_owned(), user)));
         }
         let serial = self.serial_of_decision(now);
+        let next_version = self.state.job(name).map_or(1, |job| job.header.next_version_number());
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         let mut run = None;
         match change {
@@ -163,6 +180,11 @@ impl Scheduler {
                 job.pin_by_operator(instance, &agent, &self.inventory, serial, now)
             }
             Change::Migrate { agents } => job.evict(|agent| agents.iter().any(|id| id == agent), now),
+        }
+        if job.header.current.number >= next_version {
+            let version = &mut job.header.edit().current;
+            version.created = Some(now.as_secs());
+            version.author = author;
         }
         if !job.rivals.is_empty() {
             // The comparison adopts or kills those about which this change has decided.

@@ -14,6 +14,7 @@ use crate::spec::{Spec, is_default};
 
 /// The number of earlier versions that are kept, besides those in use.
 const HISTORY_MAX: usize = 10;
+const FAILURE_CHARACTERS_MAX: usize = 1000;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Header {
@@ -88,10 +89,25 @@ pub(crate) struct Version {
     /// The first revision whose tasks can become those of this one by an edit of their files.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) edit_of: Option<u64>,
+    /// When it was stored, in seconds since the epoch. Release 0.1.2 and earlier record neither this nor the author.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) created: Option<i64>,
+    /// The principal that has stored it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) author: Option<String>,
+    /// Why its last rollout has failed.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) failure: Option<String>,
     /// The encoded size of the definition.
     pub(crate) bytes: usize,
     #[serde(with = "crate::stored")]
     pub(crate) spec: Arc<Spec>,
+}
+
+impl Version {
+    pub(crate) fn record_failure(&mut self, error: &str) {
+        self.failure = Some(error.chars().take(FAILURE_CHARACTERS_MAX).collect());
+    }
 }
 
 /// The variants are part of the stored format.

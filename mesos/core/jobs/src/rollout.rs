@@ -155,6 +155,11 @@ impl Job {
         if state == RolloutState::Succeeded && has_instances {
             header.current.is_stable = true;
         }
+        if let Some(error) =
+            error.as_ref().filter(|_| state == RolloutState::Failed && !header.current.is_stable)
+        {
+            header.current.record_failure(error);
+        }
         header.rollout.state = state;
         header.rollout.error = error;
     }
@@ -217,6 +222,7 @@ impl Job {
                 if current.keeps_count {
                     Arc::make_mut(&mut stable.spec).count = current.spec.count;
                 }
+                self.header.edit().current.record_failure(&error);
                 self.header.edit().switch_to(stable);
                 self.header.edit().rollback_cause = Some(error.clone());
                 self.header.edit().canaries = None;

@@ -4,20 +4,21 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
 use crate::Change;
-use crate::view::{DrainVerdict, Endpoint, Plan, ServerStatus, Status};
+use crate::view::{DrainVerdict, Endpoint, History, Plan, ServerStatus, Status};
 
 fn schemas() -> Value {
     let settings =
         SchemaSettings::draft2020_12().with(|it| it.definitions_path = "/components/schemas".into());
     let mut generator = settings.clone().for_serialize().into_generator();
-    generator.subschema_for::<(Status, ServerStatus, Plan, Endpoint, DrainVerdict)>();
+    generator.subschema_for::<(Status, ServerStatus, Plan, Endpoint, DrainVerdict, History)>();
     let mut all = generator.take_definitions(true);
     let mut inline = settings.with(|it| it.inline_subschemas = true).into_generator();
     let actions = inline.subschema_for::<Change>().to_value()["oneOf"].as_array().unwrap().clone();
     let arguments = actions.into_iter().map(|action| {
         let (name, mut arguments) =
             action["properties"].as_object().unwrap().clone().into_iter().next().unwrap();
-        arguments["title"] = name.into();
+        // Generators name a type after its title, which must differ from the schemas `Run` and `Restart`.
+        arguments["title"] = format!("{name} arguments").into();
         arguments["description"] = action["description"].clone();
         arguments
     });

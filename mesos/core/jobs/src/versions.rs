@@ -192,6 +192,9 @@ impl Job {
             is_unpromoted: false,
             keeps_count: self.header.current.keeps_count,
             edit_of: same.map_or(edited.map(Version::lineage), |version| version.edit_of),
+            created: None,
+            author: None,
+            failure: None,
             bytes: crate::stored::encode(Spec::clone(&spec)).len(),
             spec,
         };

@@ -1,6 +1,7 @@
 //! The responses of the HTTP API. A field with a default is missing in the responses of older servers.
 
 mod drain;
+mod history;
 mod instances;
 mod render;
 
@@ -8,6 +9,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 pub use drain::{DrainVerdict, Interruption};
+pub use history::{History, StoredVersion, VersionResult};
 use serde::{Deserialize, Serialize};
 
 use crate::rollout::Rollout;

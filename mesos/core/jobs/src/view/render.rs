@@ -124,7 +124,7 @@ impl Scheduler {
         others.filter_map(|user| Some(&**self.state.job(user)?.spec())).filter(move |spec| visible(spec))
     }
 
-    fn visible(&self, name: &str, visible: Permission<'_>) -> Result<&Job, Error> {
+    pub(super) fn visible(&self, name: &str, visible: Permission<'_>) -> Result<&Job, Error> {
         self.state.job(name).filter(|job| visible(job.spec())).ok_or_else(|| Error::NotFound(name.to_owned()))
     }
 

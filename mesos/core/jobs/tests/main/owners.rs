@@ -1,4 +1,4 @@
-//! Names and limits of a server that teams share.
+//! Names, limits and authors on a server that teams share.
 
 use mesos_jobs::Change;
 
@@ -85,4 +85,31 @@ fn role_with_a_limit_leaves_room_on_the_server() {
     harness.apply_as("ann", "large", &yearly("r", 49_998)).unwrap();
     harness.apply_as("bob", "other", &yearly("s", 50_000)).unwrap();
     harness.apply_as("ann", "large", &yearly("r", 49_998)).unwrap();
+}
+
+#[test]
+fn history_keeps_authors_through_a_takeover_and_hides_foreign_versions() {
+    let mut harness = Harness::new(&["a"]);
+    for user in ["ann", "bob"] {
+        let change = Change::apply(crate::harness::named_spec("db", &format!("user = '{user}'; {DATABASE}")));
+        harness
+            .scheduler
+            .change_by(Some(user.to_owned()), "db", change, &|_| true, harness.cluster.now)
+            .unwrap();
+    }
+    harness.try_change("db", Change::Scale { count: 2 }).unwrap();
+    harness.run(5);
+    harness.fail_over(0).run(5);
+    let authors = |visible: mesos_jobs::Permission<'_>| -> Vec<String> {
+        harness
+            .scheduler
+            .history("db", visible)
+            .unwrap()
+            .versions
+            .into_iter()
+            .flat_map(|it| it.author)
+            .collect()
+    };
+    assert_eq!(authors(&|_| true), ["bob", "ann"]);
+    assert_eq!(authors(&|spec| spec.user.as_deref() == Some("bob")), ["bob"]);
 }
