@@ -64,6 +64,36 @@ fn operator_scales_kills_restarts_rolls_back_and_stops() {
 }
 
 #[test]
+fn failed_update_its_history_and_a_lost_server_are_visible() {
+    let Some(browser) = Browser::start() else { return };
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[super::SERVICE]);
+    shell.output("job apply web.toml");
+    write(&shell, "web", &[&format!("command = '{COMMAND}'"), "update.healthy_for = '100ms'"]);
+    shell.output("job apply web.toml");
+    write(&shell, "web", &["command = 'exit 42'", "update.max_failures = 1"]);
+    shell.output("job apply web.toml --detach");
+    browser.set_viewport(1280, 1100, "dark");
+    browser.open(&format!("http://{}/#/jobs/web", cluster.master()));
+    shows(&browser, "The last change failed");
+    shows(&browser, "+ command = exit 42");
+    shows(&browser, "Version 2 (current)");
+    browser.save_screenshot("job-history");
+    browser.run(
+        "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Roll back…').click()",
+    );
+    browser.until(&format!(
+        "return document.querySelector('dialog').innerText.includes('- command = {COMMAND}')"
+    ));
+    browser.save_screenshot("job-rollback");
+    browser.run("document.querySelector('dialog').close()");
+    drop(cluster);
+    shows(&browser, "The data below is outdated");
+    shows(&browser, "web.0.2");
+}
+
+#[test]
 fn drain_dialog_shows_the_verdict_and_needs_force() {
     let Some(browser) = Browser::start() else { return };
     let cluster = Cluster::local(1);

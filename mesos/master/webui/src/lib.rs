@@ -70,6 +70,7 @@ assets! {
     "pages/job.js": SCRIPT,
     "pages/jobs.js": SCRIPT,
     "pages/jobs/common.js": SCRIPT,
+    "pages/jobs/history.js": SCRIPT,
     "pages/log.js": SCRIPT,
     "pages/maintenance.js": SCRIPT,
     "pages/master.js": SCRIPT,

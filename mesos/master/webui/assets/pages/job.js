@@ -4,10 +4,12 @@ import { poll } from '../api.js';
 import { h, show } from '../dom.js';
 import { ask, card, facts, heading, id, link, loading, problem } from '../parts.js';
 import { Table } from '../table.js';
-import { isOnMaster, isService, progress, request, stateBadge, zonedTime } from './jobs/common.js';
+import { isOnMaster, isService, outage, progress, request, stateBadge, zonedTime } from './jobs/common.js';
+import { historyCard, rollbackPreview } from './jobs/history.js';
 
 /**
  * @typedef {import('./jobs/common.js').Summary} Summary
+ * @typedef {import('./jobs/history.js').History} History
  * @typedef {{index: number, run: number, state: string, version: number, reason: ?string, task_id: ?string,
  *   agent_id: ?string, previous_agent_id: ?string, previous_task_id: ?string, hostname: ?string, ports: Record<string, number>,
  *   is_group?: boolean, previous_is_group?: boolean}} Instance
@@ -29,7 +31,29 @@ export default function page(body, { arguments: [name], signal }) {
   /** @type {?Status} */
   let latest = null;
   const table = instanceTable(() => latest, signal);
-  show(body, top, table.element);
+  const errors = h('div', {});
+  const past = h('div', {});
+  const data = h('div', { class: 'column' }, top, table.element, past);
+  show(body, errors, data);
+  /** @type {?History} */
+  let history = null;
+  let historyOf = '';
+  let loadedAt = 0;
+
+  /**
+   * Also reads the history, if a version or its result has changed.
+   * @type {() => Promise<Status>}
+   */
+  const load = async () => {
+    const status = /** @type {Status} */ (await request(path, { signal }));
+    const key = JSON.stringify([status.versions, status.summary.version, status.summary.count, status.summary.rollout.state]);
+    if (key !== historyOf) {
+      history = /** @type {History} */ (await request(`history/${encodeURIComponent(name)}`, { signal }));
+      historyOf = key;
+      past.replaceChildren(historyCard(history));
+    }
+    return status;
+  };
 
   /** @type {(action: string, content: object) => Promise<void>} */
   const send = async (action, content) => {
@@ -40,8 +64,11 @@ export default function page(body, { arguments: [name], signal }) {
   const draw = (status) => {
     const { state, rollout } = status.summary;
     latest = status;
+    loadedAt = Date.now();
+    show(errors);
+    data.classList.remove('outdated');
     const failed = rollout.error && rollout.failed_task?.task_id;
-    show(top, title({ note: stateBadge(state), actions: actions(status, send) }),
+    show(top, title({ note: stateBadge(state), actions: actions(status, () => history, send) }),
       status.warning && problem({ message: status.warning }, 'The states of the tasks may be outdated'),
       rollout.error && problem({ message: rollout.error }, 'The last change failed'),
       failed && h('p', {}, 'Failed task, with its output: ', masterLink(status, link.task(status.framework_id, failed), failed)),
@@ -50,10 +77,11 @@ export default function page(body, { arguments: [name], signal }) {
   };
   /** @type {(error: Error) => void} */
   const fail = (error) => {
-    show(top, title({}), problem(error, 'Failed to load the job'));
-    table.set([]);
+    show(errors, outage(error, 'Failed to load the job', loadedAt));
+    data.classList.toggle('outdated', loadedAt > 0);
+    if (!latest) show(top, title({}));
   };
-  const refresh = poll(1000, () => request(path, { signal }), draw, fail, signal);
+  const refresh = poll(1000, load, draw, fail, signal);
 }
 
 /**
@@ -130,13 +158,26 @@ function details({ summary, spec: releasedSpec, full_spec: fullSpec, runs }) {
     ])));
 }
 
-/** @type {(status: Status, send: (action: string, content: object) => Promise<void>) => unknown[]} */
-function actions({ summary: { name, kind, count, state }, versions }, send) {
+/** @type {(status: Status, history: () => ?History, send: (action: string, content: object) => Promise<void>) => unknown[]} */
+function actions({ summary: { name, kind, count, state }, versions }, history, send) {
   /** @type {(action: string, text: string, more?: object) => Element} */
   const button = (action, text, more = {}) => {
     const danger = action === 'Stop';
     const dialog = { title: `${action} ${name}?`, text, action, danger, run: () => send(action.toLowerCase(), {}), ...more };
     return h('button', { type: 'button', class: danger && 'danger', onclick: () => ask(dialog) }, `${action}…`);
+  };
+  const askToRollBack = () => {
+    const preview = h('span', {}, rollbackPreview(history(), ''));
+    /** @type {(event: {target: HTMLInputElement}) => void} */
+    const oninput = (event) => preview.replaceChildren(rollbackPreview(history(), event.target.value));
+    ask(/** @type {Parameters<typeof ask>[0]} */ (/** @type {unknown} */ ({
+      title: `Roll back ${name}?`,
+      text: [`Stored versions: ${versions.join(', ')}. `, preview],
+      action: 'Roll back',
+      danger: false,
+      fields: [{ label: 'Version', name: 'version', type: 'number', min: 1, hint: 'Leave empty for the last one that succeeded.', oninput }],
+      run: (/** @type {{version: string}} */ form) => send('rollback', { version: form.version ? Number(form.version) : null }),
+    })));
   };
   return [
     state === 'awaiting_promotion' && button('Promote', 'The other instances will get the version of the canaries.'),
@@ -145,10 +186,7 @@ function actions({ summary: { name, kind, count, state }, versions }, send) {
       run: (/** @type {{count: string}} */ form) => send('scale', { count: Number(form.count) }),
     }),
     button('Restart', isService(kind) ? 'A rolling update will replace all tasks.' : 'Active runs will be canceled, and a new run will start.'),
-    versions.length > 1 && button('Roll back', `The settings of an earlier version will be applied. Stored versions: ${versions.join(', ')}.`, {
-      fields: [{ label: 'Version', name: 'version', type: 'number', min: 1, hint: 'Leave empty for the last one that succeeded.' }],
-      run: (/** @type {{version: string}} */ form) => send('rollback', { version: form.version ? Number(form.version) : null }),
-    }),
+    versions.length > 1 && h('button', { type: 'button', onclick: askToRollBack }, 'Roll back…'),
     state !== 'stopped' && button('Stop', 'Its tasks will be killed. Restart starts it again.'),
   ];
 }

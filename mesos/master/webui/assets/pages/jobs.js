@@ -4,7 +4,7 @@ import { get, poll } from '../api.js';
 import { h, show } from '../dom.js';
 import { heading, notice, problem } from '../parts.js';
 import { filter, matches, Table } from '../table.js';
-import { isOnMaster, progress, request, stateBadge, zonedTime } from './jobs/common.js';
+import { isOnMaster, outage, progress, request, stateBadge, zonedTime } from './jobs/common.js';
 
 /** @typedef {import('./jobs/common.js').Summary} Summary */
 /** @typedef {{name: string, principal: string | null, url: string | null, verified: boolean}} Server */
@@ -27,6 +27,7 @@ export default function page(body, { signal }) {
   /** @type {Summary[]} */
   let jobs = [];
   let words = '';
+  let loadedAt = 0;
   const errors = h('div', {});
   const empty = () => (jobs.length > 0 ? 'No matching jobs.' : 'There are no jobs. Create one with "mesos job init".');
   const table = new Table(COLUMNS, { label: 'Jobs', key: link, link, empty }, signal);
@@ -34,12 +35,12 @@ export default function page(body, { signal }) {
   const search = filter('Filter by name, kind or state', '', (/** @type {string} */ text) => { words = text; draw(); });
   show(body, heading('Jobs'), h('div', { class: 'bar' }, search), errors, table.element);
 
-  /** @type {(error: {status?: number}) => void} */
+  /** @type {(error: {status?: number, message?: string}) => void} */
   const fail = (error) => {
     if (isOnMaster && error.status === 404) servers(signal).catch(problem).then((found) => show(body, heading('Jobs'), found));
-    else show(errors, problem(error, 'Failed to load jobs'));
+    else show(errors, outage(error, 'Failed to load jobs', loadedAt));
   };
-  poll(2000, () => request('jobs', { signal }), (/** @type {Summary[]} */ all) => { jobs = all; show(errors); draw(); }, fail, signal);
+  poll(2000, () => request('jobs', { signal }), (/** @type {Summary[]} */ all) => { jobs = all; loadedAt = Date.now(); show(errors); draw(); }, fail, signal);
 }
 
 /** @type {(signal: AbortSignal) => Promise<Element[]>} */

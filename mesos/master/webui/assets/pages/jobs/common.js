@@ -4,6 +4,7 @@ import { ApiError } from '../../api.js';
 import { meter } from '../../chart.js';
 import { h } from '../../dom.js';
 import { badge } from '../../format.js';
+import { problem } from '../../parts.js';
 
 /**
  * @typedef {object} Summary
@@ -27,7 +28,7 @@ const ROOT = location.pathname.replace(/(master\/?|jobs)?$/, '');
 /** @type {Record<string, string>} */
 const TONES = {
   running: 'good', idle: 'done', scheduled: 'done', succeeded: 'done', failed: 'bad', unhealthy: 'bad',
-  awaiting_promotion: 'wait', deploying: 'wait', pending: 'wait', queued: 'wait', staging: 'wait', starting: 'wait',
+  awaiting_promotion: 'wait', in_progress: 'wait', deploying: 'wait', pending: 'wait', queued: 'wait', staging: 'wait', starting: 'wait',
   backoff: 'warn', degraded: 'warn', missed: 'warn', rolling_back: 'warn', unknown: 'warn', unreachable: 'warn',
 };
 
@@ -44,6 +45,15 @@ export async function request(path, options) {
   if (response.type === 'opaqueredirect') throw new ApiError('This job server is no longer the leader. Reload the page.', 307);
   if (!response.ok) throw new ApiError(await response.text() || `The job server returned status ${response.status}.`, response.status);
   return response.json();
+}
+
+/**
+ * Describes a failed request, and the age of the data that is still shown.
+ * @type {(error: {message?: string}, what: string, loadedAt: number) => Element}
+ */
+export function outage(error, what, loadedAt) {
+  const age = loadedAt > 0 ? ` The data below is outdated: it is from ${zonedTime(loadedAt / 1000)}.` : '';
+  return problem({ message: `${error.message}${age}` }, what);
 }
 
 /** @type {(state: string) => Element} */
