@@ -81,6 +81,17 @@ fn rewrite_file_options(arguments: Vec<String>) -> Vec<String> {
     rewritten
 }
 
+/// Reads `mesos job exec -it` as `-t`, because `-i` selects an instance there and input is forwarded anyway.
+pub(crate) fn accept_docker_flags(mut arguments: Vec<String>) -> Vec<String> {
+    if arguments.get(1..3).is_some_and(|words| words == ["job", "exec"]) {
+        // A later word can belong to the program.
+        for word in arguments.iter_mut().skip(3).take(2).filter(|word| *word == "-it" || *word == "-ti") {
+            "-t".clone_into(word);
+        }
+    }
+    arguments
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

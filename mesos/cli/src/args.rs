@@ -7,6 +7,7 @@ mod doctor;
 #[cfg(all(test, unix))]
 mod example_tests;
 mod examples;
+mod help;
 mod images;
 pub(crate) mod job;
 pub(crate) mod log;
@@ -246,7 +247,16 @@ impl Args {
     }
 
     fn try_read(arguments: Vec<String>) -> Result<Self, clap::Error> {
-        let mut command = Self::command();
+        let mut command = help::with_groups(Self::command());
+        if let [_, job, verb, ..] = &arguments[..]
+            && job == "job"
+            && ["delete", "destroy", "purge", "remove", "rm"].contains(&verb.as_str())
+        {
+            let text = format!(
+                "unrecognized subcommand '{verb}'; to remove a job, run 'mesos job stop JOB --purge'\n"
+            );
+            return Err(clap::Error::raw(ErrorKind::InvalidSubcommand, text));
+        }
         // `mesos security init` creates the file that `MESOS_CONFIG` may already name.
         let is_init = arguments.get(1..3).is_some_and(|words| words == ["security", "init"]);
         let loaded = if is_init { Ok(Config::default()) } else { Config::load() };
@@ -364,7 +374,20 @@ pub(crate) enum Files {
 }
 
 fn resources(text: &str) -> Result<Resources, String> {
-    Resources::parse(text, "*").map_err(|error| error.to_string())
+    let items: Vec<_> =
+        text.split(';').map(|item| in_megabytes(item).unwrap_or_else(|| item.to_owned())).collect();
+    Resources::parse(&items.join(";"), "*").map_err(|error| error.to_string())
+}
+
+/// Converts an amount of memory or disk that has a unit, as in a job file.
+fn in_megabytes(item: &str) -> Option<String> {
+    let (name, amount) = item.rsplit_once(':')?;
+    let is_size = matches!(name.split('(').next()?.trim(), "mem" | "disk");
+    let amount = amount.trim().to_ascii_uppercase();
+    let scaled =
+        |(unit, factor): (&str, f64)| Some(amount.strip_suffix(unit)?.trim().parse::<f64>().ok()? * factor);
+    let megabytes = [("MB", 1.0), ("GB", 1024.0), ("TB", 1024.0 * 1024.0)].into_iter().find_map(scaled)?;
+    is_size.then(|| format!("{name}:{megabytes}"))
 }
 
 fn variable(text: &str) -> Result<(String, String), &'static str> {
@@ -411,6 +434,12 @@ mod tests {
             let problem = read(words).err().unwrap_or_default();
             assert!(problem.contains(part), "{words}: {problem}");
         }
+    }
+
+    #[test]
+    fn sizes_can_have_units() {
+        assert_eq!(resources("cpus:1;mem:1.5GB;disk(r): 10 mb"), resources("cpus:1;mem:1536;disk(r):10"));
+        assert!(resources("mem:1GB").is_ok() && resources("mem:-1GB").is_err());
     }
 
     #[test]

@@ -48,7 +48,7 @@ fn run(arguments: Vec<String>) -> ExitCode {
     if let Some(code) = daemon::dispatch(&arguments) {
         return code;
     }
-    let parsed = args::Args::read(arguments);
+    let parsed = args::Args::read(aliases::accept_docker_flags(arguments));
     if let args::Command::Run(args::Run { image: Some(_), master: None, .. }) = &parsed.command {
         match os::images::prepare() {
             Ok(ImageSupport::Available { .. }) => {}

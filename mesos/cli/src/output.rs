@@ -47,7 +47,7 @@ pub(crate) fn failure(failed: &anyhow::Error) -> ExitCode {
 }
 
 /// Prints an error and its causes.
-fn error(error: &anyhow::Error) {
+pub(crate) fn error(error: &anyhow::Error) {
     let label = paint(io::stderr().is_terminal(), "31;1", "error:");
     let text = format!("{}{label} {}", mesos_daemon::logging::error_prefix(), stout::error::chain(&**error));
     note(&text);

@@ -4,6 +4,7 @@ mod commands;
 mod failover;
 mod getting_started;
 mod groups;
+mod history;
 mod images;
 mod protection;
 mod recovery;

@@ -18,6 +18,15 @@ pub(crate) enum Job {
     /// Convert Marathon apps or Chronos jobs to job files
     #[command(after_help = examples::IMPORT)]
     Import(Import),
+    /// Check job files without a cluster
+    #[command(after_help = examples::VALIDATE)]
+    Validate {
+        #[command(flatten)]
+        paths: Paths,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
     /// Show what a job file would change, and whether the job fits
     #[command(after_help = examples::PLAN)]
     Plan(File),
@@ -30,6 +39,9 @@ pub(crate) enum Job {
     /// Show a job's instances, and why any of them is not running
     #[command(after_help = examples::STATUS)]
     Status(Watched<Named>),
+    /// List a job's versions with their times, authors, results and changes
+    #[command(after_help = examples::HISTORY)]
+    History(Named),
     /// Print the output of an instance
     #[command(after_help = examples::LOGS)]
     Logs(Logs),
@@ -150,9 +162,19 @@ pub(crate) struct Named {
 }
 
 #[derive(Debug, Args)]
+pub(crate) struct Paths {
+    /// Job files in TOML or JSON, directories of such files, or - for standard input
+    #[arg(required = true, value_name = "FILE")]
+    pub(crate) files: Vec<PathBuf>,
+    /// Has no effect; other tools need it before a file
+    #[arg(short = 'f', hide = true, action = clap::ArgAction::Count)]
+    _file_follows: u8,
+}
+
+#[derive(Debug, Args)]
 pub(crate) struct File {
-    /// Job file in TOML or JSON, or - for standard input
-    pub(crate) file: PathBuf,
+    #[command(flatten)]
+    pub(crate) paths: Paths,
     /// Allow instances to start without a local volume that they have. No data is deleted
     #[arg(long)]
     pub(crate) change_volumes: bool,
@@ -254,7 +276,7 @@ pub(crate) struct Logs {
     #[arg(long)]
     pub(crate) stderr: bool,
     /// Number of lines to print from the end
-    #[arg(long, short = 'n', default_value_t = 100)]
+    #[arg(long, short = 'n', visible_alias = "tail", default_value_t = 100)]
     pub(crate) lines: usize,
     /// Keep printing until Ctrl-C, or until the batch job or the given run has ended
     #[arg(long, short, conflicts_with = "json")]

@@ -27,7 +27,7 @@ pub(crate) struct Run {
     /// Name of the task
     #[arg(long, default_value = "run", value_parser = Name::new())]
     pub(crate) name: String,
-    /// Resources to request for the task, as NAME:VALUE pairs separated by semicolons (mem and disk in MB).
+    /// Resources to request for the task, as NAME:VALUE pairs separated by semicolons (mem and disk in MB, or with GB or TB).
     /// With --image, mem defaults to 512
     #[arg(long, default_value = "cpus:0.1;mem:32", default_value_if("image", ArgPredicate::IsPresent, "cpus:0.1;mem:512"), value_name = "RESOURCES", value_parser = resources)]
     pub(crate) resources: Resources,

@@ -1,8 +1,11 @@
 //! `mesos job`.
 
 mod client;
+mod diff;
 mod exec;
 mod file;
+mod files;
+mod history;
 mod import;
 mod logs;
 mod migration;
@@ -23,6 +26,8 @@ pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
     match command {
         Job::Init(args) => file::init(&args),
         Job::Import(args) => import::import(&args),
+        Job::Validate { paths, json } => files::validate(&paths, json),
+        Job::History(args) => history::history(&args).await,
         Job::Plan(args) => plan::plan(&args).await,
         Job::Apply(args) => rollout::apply(&args).await,
         Job::List(args) => show(args.watch, || status::list(&args.what)).await,

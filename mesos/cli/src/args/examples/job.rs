@@ -15,6 +15,15 @@ pub(crate) const IMPORT: &str = "Examples:
 
 Each field that is not carried over is printed, and listed at the top of its job file. No file is overwritten.";
 
+pub(crate) const VALIDATE: &str = "Examples:
+  mesos job validate web.toml jobs
+
+Exit status: 0 if all files are valid, otherwise 1. Permissions, other jobs and capacity need 'mesos job plan'.";
+
+pub(crate) const HISTORY: &str = "Examples:
+  mesos job history web
+  mesos job history web --json";
+
 pub(crate) const PLAN: &str = "Examples:
   mesos job plan web.toml
 
@@ -23,6 +32,7 @@ Exit status: 0 if the job can be applied and fits the cluster, otherwise 1.";
 pub(crate) const APPLY: &str = "Examples:
   mesos job apply web.toml
   mesos job apply web.json --detach
+  mesos job apply db.toml jobs
 
 Exit status: 0 if the rollout or batch job succeeded, or the canaries await promotion. Otherwise 1. Ctrl-C does not cancel it.";
 

@@ -143,7 +143,13 @@ pub(super) struct NoJob(String);
 
 impl std::fmt::Display for NoJob {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}; see 'mesos job list'", self.0)
+        let name = self.0.split('\'').nth(1).unwrap_or_default();
+        match super::files::is_job_file(name.as_ref()) {
+            true => {
+                write!(f, "{}; give the name of a job, or submit this file with 'mesos job apply'", self.0)
+            }
+            false => write!(f, "{}; see 'mesos job list'", self.0),
+        }
     }
 }
 

@@ -57,7 +57,7 @@ pub(super) struct JobFile {
 
 /// The files as they were written, in which errors are located.
 pub(super) struct Origin {
-    path: PathBuf,
+    pub(super) path: PathBuf,
     text: String,
     /// The files that hold templates, by the field that has their content.
     sources: BTreeMap<String, PathBuf>,
@@ -114,7 +114,7 @@ pub(super) fn read(path: &Path) -> Result<JobFile> {
     // The volumes may lack just a team's role, and the files their templates.
     let is_final = |error: &FileError| !["volumes", "files"].iter().any(|key| error.field.starts_with(key));
     if let Some(error) = Spec::parse(&text).err().filter(is_final) {
-        bail!(multiline(&format!("{}: {error}", path.display())));
+        bail!(multiline(&format!("{}: {error}{}", path.display(), hint(path, &text, &error))));
     }
     let written = document(&text)?.as_object().cloned().unwrap_or_default();
     let mut job = written.clone();
@@ -132,6 +132,23 @@ pub(super) fn read(path: &Path) -> Result<JobFile> {
         Err(FileError { field, template_line, problem, .. }) => {
             Err(origin.locate(&Problem { field, template_line, text: problem }))
         }
+    }
+}
+
+/// Recognizes the habits of other tools.
+fn hint(path: &Path, text: &str, error: &FileError) -> &'static str {
+    match document(text) {
+        Err(_)
+            if path
+                .extension()
+                .is_some_and(|it| it.eq_ignore_ascii_case("yaml") || it.eq_ignore_ascii_case("yml")) =>
+        {
+            "; a job file is TOML or JSON, not YAML: see 'mesos job init'"
+        }
+        Ok(job) if error.field == "command" && job["command"].is_array() => {
+            "; 'command' is one line for the shell, and a list belongs in 'args'"
+        }
+        _ => "",
     }
 }
 

@@ -11,6 +11,7 @@ use stout::Time;
 
 use super::client::{Client, file_path};
 use super::file::JobFile;
+use super::{diff, files};
 use crate::api::Api;
 use crate::args::Master;
 use crate::args::job::File;
@@ -23,8 +24,19 @@ const NEXT_RUNS: usize = 3;
 const SUPPORT_CHECK_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
 pub(super) async fn plan(args: &File) -> Result<()> {
-    let JobFile { mut spec, text, origin } = super::file::read(&args.file)?;
+    let files = files::read_all(&args.paths)?;
     let client = Client::new(&args.server).await?;
+    let has_several = files.len() > 1;
+    let mut errors = Vec::new();
+    for file in files {
+        let job = format!("job {}", file.spec.name);
+        let failure = plan_one(&client, args, file).await.err();
+        errors.extend(failure.map(|error| if has_several { error.context(job) } else { error }));
+    }
+    files::fail_with_all(errors)
+}
+
+async fn plan_one(client: &Client, args: &File, JobFile { mut spec, text, origin }: JobFile) -> Result<()> {
     let mut plan: Plan =
         client.post(&file_path("plan", args), &text).await.map_err(|error| origin.explain(error))?;
     let status = match plan.version {
@@ -115,12 +127,9 @@ fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
         }
         Some(version) => format!("update job {} from version {version}", spec.name),
     }];
-    for Difference { field, old, new } in &plan.differences {
-        lines.push(match (old, new, plan.version) {
-            (Value::Null, ..) | (.., None) => format!("  + {field} = {new}"),
-            (_, Value::Null, _) => format!("  - {field} = {old}"),
-            _ => format!("  ~ {field} = {old} -> {new}"),
-        });
+    for difference in &plan.differences {
+        let old = plan.version.map_or(Value::Null, |_| difference.old.clone());
+        lines.extend(diff::describe(&Difference { old, ..difference.clone() }));
     }
     lines.extend(next_runs.iter().map(|time| format!("next run: {}", format_time(*time, spec))));
     if spec.manual {

@@ -62,8 +62,24 @@ struct Submission<'a> {
     scales: bool,
 }
 
-pub(super) async fn apply(Waited { what, detach }: &Waited<File>) -> Result<()> {
-    let JobFile { spec, text, origin } = super::file::read(&what.file)?;
+pub(super) async fn apply(args: &Waited<File>) -> Result<()> {
+    let mut files = super::files::read_all(&args.what.paths)?.into_iter();
+    while let Some(file) = files.next() {
+        if let Err(error) = apply_one(args, file).await {
+            let skipped: Vec<_> = files.map(|file| file.spec.name).collect();
+            if !skipped.is_empty() {
+                note(&format!("not applied: {}", skipped.join(", ")));
+            }
+            return Err(error);
+        }
+    }
+    Ok(())
+}
+
+async fn apply_one(
+    Waited { what, detach }: &Waited<File>,
+    JobFile { spec, text, origin }: JobFile,
+) -> Result<()> {
     for warning in spec.warnings() {
         note(&plain(&format!("warning: {warning}")));
     }
@@ -88,6 +104,9 @@ pub(super) async fn pin(job: &Waited<Named>, instance: u32, agent: &str) -> Resu
 
 pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Action) -> Result<()> {
     let client = Client::new(&what.server).await?;
+    if let Action::Rollback { version, .. } = action {
+        super::history::preview_rollback(&client, &what.name, version).await;
+    }
     let (name, arguments) = action.request();
     let rollout = client.post(&format!("jobs/{}/{name}", encode(&what.name)), &arguments.to_string()).await?;
     if matches!(action, Action::Restart { pull: false })

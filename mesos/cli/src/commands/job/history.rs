@@ -1,0 +1,70 @@
+//! `mesos job history`, and the preview of a rollback.
+
+use anyhow::{Result, bail};
+use mesos_daemon::requests::encode;
+use mesos_jobs::Spec;
+use mesos_jobs::view::{History, StoredVersion, VersionResult, format_time};
+use serde_json::json;
+
+use super::client::Client;
+use super::diff;
+use crate::api::NotFound;
+use crate::args::job::Named;
+use crate::output::{line, note, plain};
+
+async fn read(client: &Client, job: &str) -> Result<History> {
+    match client.get(&format!("history/{}", encode(job))).await {
+        Err(error) if error.is::<NotFound>() => {
+            bail!("the job server has no history; upgrade it to release 0.1.3")
+        }
+        outcome => outcome,
+    }
+}
+
+pub(super) async fn history(args: &Named) -> Result<()> {
+    let history = read(&Client::new(&args.server).await?, &args.name).await?;
+    if args.server.json {
+        return line(&json!(history).to_string());
+    }
+    for (index, version) in history.versions.iter().enumerate() {
+        if index > 0 {
+            line("")?;
+        }
+        describe(version, history.current).iter().try_for_each(|text| line(&plain(text)))?;
+    }
+    Ok(())
+}
+
+fn describe(version: &StoredVersion, current: u64) -> Vec<String> {
+    let origin = match (version.time.map(|time| format_time(time, &Spec::default())), &version.author) {
+        (Some(time), Some(author)) => format!("{time} by {author}"),
+        (Some(time), None) => format!("{time} without a principal"),
+        (None, _) => "an earlier release has recorded no time or author".to_owned(),
+    };
+    let result = match version.result {
+        VersionResult::InProgress => "in progress",
+        VersionResult::Succeeded => "succeeded",
+        VersionResult::Failed => "failed",
+        VersionResult::Unproven => "no result",
+    };
+    let mark = if version.number == current { " (current)" } else { "" };
+    let mut lines = vec![format!("version {}{mark}: {result}, {origin}", version.number)];
+    lines.extend(version.error.iter().map(|error| format!("  {error}")));
+    lines.extend(version.differences.iter().flat_map(diff::describe));
+    if version.differences.is_empty() {
+        lines.push("  no change of the definition".to_owned());
+    }
+    lines
+}
+
+/// Prints what a rollback will change. The rollback itself reports any error.
+pub(super) async fn preview_rollback(client: &Client, job: &str, number: Option<u64>) {
+    let Ok(history) = read(client, job).await else { return };
+    let number = number.or(history.rollback_target);
+    let Some(target) = history.versions.iter().find(|version| Some(version.number) == number) else { return };
+    note(&format!(
+        "rolling back from version {} to the settings of version {}",
+        history.current, target.number
+    ));
+    target.rollback_differences.iter().flat_map(diff::describe).for_each(|text| note(&plain(&text)));
+}
