@@ -82,6 +82,7 @@ impl Masters {
         masters.until_leader();
         // Two replicas are enough to lead, but the third must have joined before one of them can fail.
         for address in &masters.addresses {
+            until("a master to listen", || std::net::TcpStream::connect(address).ok());
             let is_recovered = || get_json(address, "/metrics/snapshot")["registrar/log/recovered"] == 1.0;
             until("a replica to vote", || is_recovered().then_some(()));
         }
