@@ -285,10 +285,25 @@ impl Operator<'_> {
         for run in status_of(harness, "tick").into_iter().flat_map(|status| status.runs) {
             harness.scheduler.run("tick", run.number, all, now).unwrap();
         }
+        for job in harness.scheduler.list(all) {
+            let history = harness.scheduler.history(&job.name, all).unwrap();
+            assert!(history.versions.iter().any(|version| version.number == job.version), "{history:?}");
+            assert!(history.versions.iter().all(|version| version.time.is_some()), "{history:?}");
+        }
         assert_eq!(harness.scheduler.server_status(all).waiting, None);
         assert_eq!(harness.scheduler.stop_waiting(now), Ok(None));
         mesos_jobs::State::default().replay(&harness.backup()[0]).unwrap();
-        let routes = ["jobs", "drain", "endpoints", "discovery", "runs", "server", "stop-waiting", "backup"];
+        let routes = [
+            "jobs",
+            "history",
+            "drain",
+            "endpoints",
+            "discovery",
+            "runs",
+            "server",
+            "stop-waiting",
+            "backup",
+        ];
         self.rules().operations.extend(routes);
     }
 
@@ -494,7 +509,9 @@ fn simulation_uses_every_route() {
     let mut missing: BTreeSet<_> =
         routes.filter_map(|path| path.rsplit('/').find(|it| !it.starts_with('{'))).collect();
     let actions = api["components"]["schemas"]["ActionArguments"]["anyOf"].as_array().unwrap();
-    missing.extend(actions.iter().map(|action| action["title"].as_str().unwrap()));
+    missing.extend(
+        actions.iter().map(|action| action["title"].as_str().unwrap().trim_end_matches(" arguments")),
+    );
     assert!(missing.is_superset(&["plan", "promote"].into()), "{missing:?}");
     for seed in 0..200 {
         let mut simulation = Simulation::new(seed);
