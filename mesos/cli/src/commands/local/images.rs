@@ -17,6 +17,7 @@ const PULL_TIMEOUT: Duration = Duration::from_secs(3600);
 /// What this process can do with images.
 pub(crate) enum Support {
     /// It runs them. The text says why it cannot enforce their limits, and how it could.
+    #[cfg_attr(windows, expect(dead_code, reason = "Windows runs no images"))]
     Available { unenforced: Option<&'static str> },
     /// The text says why not, and how it could.
     Unavailable(String),
