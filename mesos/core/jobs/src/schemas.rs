@@ -19,6 +19,10 @@ fn schemas() -> Value {
             action["properties"].as_object().unwrap().clone().into_iter().next().unwrap();
         // Generators name a type after its title, which must differ from the schemas `Run` and `Restart`.
         arguments["title"] = format!("{name} arguments").into();
+        // A generator names an inline object after its parent, and fails if it meets that parent twice.
+        if let Some(parameters) = arguments.pointer_mut("/properties/parameters") {
+            *parameters = json!({ "$ref": "#/components/schemas/TextByName" });
+        }
         arguments["description"] = action["description"].clone();
         arguments
     });
