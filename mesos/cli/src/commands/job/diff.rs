@@ -3,18 +3,23 @@
 use mesos_jobs::spec::Difference;
 use serde_json::Value;
 
-/// Returns a line for each field, and for a text of several lines also the part of it that has changed.
-pub(super) fn describe(Difference { field, old, new }: &Difference) -> Vec<String> {
-    let is_multiline = |value: &Value| value.as_str().is_some_and(|text| text.trim_end().contains('\n'));
-    let summary = match (old, new) {
+/// Describes a field. For a text of several lines, it shows the part that has changed.
+pub(super) fn describe(difference: &Difference) -> Vec<String> {
+    let is_multiline = |text: &str| text.trim_end().contains('\n');
+    match (&difference.old, &difference.new) {
+        (Value::String(old), Value::String(new)) if is_multiline(old) || is_multiline(new) => {
+            changed_lines(&difference.field, old, new)
+        }
+        _ => vec![in_one_line(difference)],
+    }
+}
+
+pub(super) fn in_one_line(Difference { field, old, new }: &Difference) -> String {
+    match (old, new) {
         (Value::Null, _) => format!("  + {field} = {new}"),
         (_, Value::Null) => format!("  - {field} = {old}"),
-        (Value::String(before), Value::String(after)) if is_multiline(old) || is_multiline(new) => {
-            return changed_lines(field, before, after);
-        }
         _ => format!("  ~ {field} = {old} -> {new}"),
-    };
-    vec![summary]
+    }
 }
 
 /// Leaves out the lines at the start and at the end that both texts have.

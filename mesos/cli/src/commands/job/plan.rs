@@ -2,6 +2,8 @@
 
 mod fit;
 
+use std::io::IsTerminal;
+
 use anyhow::{Result, bail};
 use mesos_jobs::Spec;
 use mesos_jobs::spec::{Difference, Kind, Problem};
@@ -129,7 +131,12 @@ fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
     }];
     for difference in &plan.differences {
         let old = plan.version.map_or(Value::Null, |_| difference.old.clone());
-        lines.extend(diff::describe(&Difference { old, ..difference.clone() }));
+        let difference = Difference { old, ..difference.clone() };
+        // Scripts read one line for each field.
+        match std::io::stdout().is_terminal() {
+            true => lines.extend(diff::describe(&difference)),
+            false => lines.push(diff::in_one_line(&difference)),
+        }
     }
     lines.extend(next_runs.iter().map(|time| format!("next run: {}", format_time(*time, spec))));
     if spec.manual {
