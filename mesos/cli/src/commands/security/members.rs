@@ -49,8 +49,12 @@ pub(super) fn init(mut args: Init) -> Result<()> {
 }
 
 pub(super) async fn add_node(args: &AddNode) -> Result<()> {
-    let master = args.master.as_deref().filter(|text| !text.is_empty()).map(str::parse).transpose();
-    let publication = Publication { master: master.map_err(Error::msg)?, no_publish: false };
+    // An invalid MESOS_MASTER must not fail a command that needs no master.
+    let master = args.master.as_deref().and_then(|text| text.parse().ok());
+    if master.is_none() && args.master.as_ref().is_some_and(|text| !text.is_empty()) {
+        note("warning: --master is invalid, so this directory is not compared with the cluster");
+    }
+    let publication = Publication { master, no_publish: false };
     let mut authority = publish::open_current(&args.issuer.directory.dir, &publication).await?;
     let member = Member::node(args.kind, &args.hosts).map_err(Error::msg)?;
     let bundle = authority.add(member, &Grants::default(), args.issuer.days)?;
