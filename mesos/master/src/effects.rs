@@ -199,7 +199,7 @@ impl MasterProcess {
     }
 }
 
-/// Logs who has launched tasks, unless the framework has no principal.
+/// Writes an audit log entry for a launch, if the framework has a principal.
 fn audit_launch(message: &ToAgent, agent: &Upid) {
     let (framework, tasks) = match message {
         ToAgent::RunTask(run) => (&run.framework, std::slice::from_ref(&run.task)),

@@ -34,7 +34,7 @@ pub struct Policy {
     pub(crate) acls: Value,
     pub(crate) credentials: Value,
     pub(crate) delegation: Option<Delegation>,
-    /// Who has made this revision, as the authority's user has named themselves.
+    /// The author of this revision, as reported by the CLI that has made it. It is not authenticated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub author: Option<String>,
     /// All revisions that it descends from. Release 0.1.2 and earlier do not list them.
@@ -53,7 +53,7 @@ pub struct Ancestor {
     pub revision: u64,
     /// The start of its [digest](SignedPolicy::digest).
     pub digest: String,
-    /// Who has made it.
+    /// Its author.
     pub author: Option<String>,
 }
 

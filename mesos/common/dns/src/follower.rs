@@ -65,7 +65,7 @@ pub(crate) struct Follower {
     pub(crate) metrics: Arc<Metrics>,
 }
 
-/// Returns the delay after so many failures in a row, with jitter.
+/// Returns the exponential backoff for a number of consecutive failures, with jitter.
 fn retry_delay(failures: u32) -> Duration {
     let factor = 2_u32.saturating_pow(failures.saturating_sub(QUICK_ATTEMPTS));
     RETRY_DELAY.saturating_mul(factor).min(RETRY_DELAY_MAX).mul_f64(rand::random_range(0.5..1.0))

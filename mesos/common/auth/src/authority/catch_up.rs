@@ -91,7 +91,8 @@ impl Authority {
     }
 
     fn adopt(&mut self, Source { mut principals, teams, acls }: Source) -> io::Result<()> {
-        (self.teams, self.acls) = (teams, acls);
+        self.teams = teams;
+        self.acls = acls;
         let own: Vec<_> = self.state.members.extract_if(.., |member| !member.role.is_daemon()).collect();
         for member in own {
             match principals.iter_mut().find(|it| it.name == member.name && it.role == member.role) {

@@ -48,7 +48,7 @@ pub(super) fn choose(
     Ok(permitted(launch, ids)?.ok_or(text)?)
 }
 
-/// Returns the IDs of the container's own user, who has been authorized.
+/// Returns the IDs of the container's authorized user.
 fn of_host(launch: &Launch<'_>) -> Result<Ids, BoxError> {
     let Some(name) = launch.config.user.as_deref().filter(|_| rootless::is_privileged()) else {
         return Ok(Ids::new(geteuid().as_raw(), getegid().as_raw()));

@@ -3,7 +3,7 @@
 use crate::commands::doctor::cluster::Daemon;
 use crate::commands::doctor::finding::Finding;
 
-/// Fewer failures in a row may be those of one broken domain.
+/// Fewer consecutive failures can come from a single broken domain.
 const DNS_FAILURES_MIN: f64 = 5.0;
 
 pub(super) fn judge(daemon: &Daemon) -> Vec<Finding> {

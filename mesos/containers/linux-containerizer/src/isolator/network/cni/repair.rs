@@ -96,7 +96,8 @@ impl Cni {
         let files =
             FILES.map(|name| version(name).map(|it| (it.ino(), it.ctime(), it.ctime_nsec()))).to_vec();
         if files != seen.files {
-            (seen.files, seen.file_passes_left) = (files, FILE_PASSES);
+            seen.files = files;
+            seen.file_passes_left = FILE_PASSES;
         }
         if let Some(left) = seen.file_passes_left.checked_sub(1) {
             seen.file_passes_left = left;
