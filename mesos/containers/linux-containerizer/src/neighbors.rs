@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::net::Ipv4Addr;
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
-use std::path::PathBuf;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, symlink};
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 /// The files on which this process holds a lock until it ends.
@@ -15,19 +16,36 @@ fn directory() -> io::Result<PathBuf> {
     Ok(format!("/run/mesos-agents/net-{}", fs::metadata("/proc/self/ns/net")?.ino()).into())
 }
 
+/// Returns the directory with a link to the work directory of each agent that has an address, running or not.
+fn users_of(address: Ipv4Addr) -> io::Result<PathBuf> {
+    Ok(directory()?.join("work-directories").join(address.to_string()))
+}
+
 /// Tells the other agents in this network namespace that an address is an agent's.
 ///
 /// # Errors
 ///
 /// Fails if the caller is not root.
-pub fn announce(address: Ipv4Addr) -> io::Result<()> {
+pub fn announce(address: Ipv4Addr, work_dir: &Path) -> io::Result<()> {
+    let users = users_of(address)?;
+    fs::create_dir_all(&users)?;
+    let work_dir = std::path::absolute(work_dir)?;
+    let link = users.join(crc32fast::hash(work_dir.as_os_str().as_bytes()).to_string());
+    if !link.is_symlink() {
+        symlink(&work_dir, link)?;
+    }
     let directory = directory()?;
-    fs::create_dir_all(&directory)?;
     let file =
         OpenOptions::new().append(true).create(true).mode(0o600).open(directory.join(address.to_string()))?;
     file.lock_shared()?;
     ANNOUNCED.lock().unwrap_or_else(PoisonError::into_inner).insert(address, file);
     Ok(())
+}
+
+/// Returns whether several agents have this address. One that is down counts, because its tasks keep running.
+pub(crate) fn is_shared(address: Ipv4Addr) -> bool {
+    let links = users_of(address).and_then(fs::read_dir).into_iter().flatten().flatten();
+    links.filter(|link| link.path().exists()).nth(1).is_some()
 }
 
 /// Returns the addresses of the running agents, except `own`.

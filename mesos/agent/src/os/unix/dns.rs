@@ -30,7 +30,7 @@ pub(crate) fn bridge_host(
 ) -> BridgeHost {
     if let IpAddr::V4(address) = node.address().ip()
         && (flags.access.is_secure() || flags.bridge_network.is_some())
-        && let Err(error) = neighbors::announce(address)
+        && let Err(error) = neighbors::announce(address, &flags.work_dir)
     {
         warn!(%error, "another agent on this host may map the ports of this one");
     }

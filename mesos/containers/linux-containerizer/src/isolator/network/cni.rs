@@ -7,9 +7,11 @@ mod firewall;
 mod names;
 mod plugin;
 mod repair;
+mod reservation;
 mod resolver;
 
 use std::fs;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock};
@@ -23,13 +25,16 @@ use mesos_containerizer_api::{Bridge, Id};
 use mesos_linux::mounts::unmount;
 use mesos_linux::namespaces::{Namespace, create_persistent_network, is_namespace};
 use plugin::{Call, Plugins};
+use reservation::{Reservation, ReservationError};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::isolation::{BridgeHost, IsolationOptions};
+use crate::isolator::container_map::ContainerMap;
 use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, Mount, RootedPath};
+use crate::neighbors;
 use crate::runtime::{ContainerDir, RuntimeDir};
 
 /// Files in a container's runtime directory: the mount that pins its network namespace, and the list of
@@ -51,6 +56,7 @@ struct Cni {
     host: BridgeHost,
     default_dns: Vec<MesosInfo>,
     seen: Mutex<repair::Seen>,
+    reservations: ContainerMap<Reservation>,
     /// Each cleanup shares this lock, and a repair takes it alone.
     cleanups: RwLock<()>,
     /// The number of containers whose port mappings were restored.
@@ -86,6 +92,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
         host: options.bridge_host.clone(),
         default_dns: options.default_dns.clone(),
         seen: Mutex::default(),
+        reservations: ContainerMap::default(),
         cleanups: RwLock::default(),
         restored: Arc::default(),
         gauges: OnceLock::new(),
@@ -144,6 +151,24 @@ impl Cni {
         write_network_file(directory, RESOLVER, &self.agent_resolver(bridge, launch.config.user.as_deref()))?;
         let services = names::name_services(&file_of_host(NAME_SERVICES));
         services.map_or(Ok(()), |text| write_network_file(directory, NAME_SERVICES, &text))
+    }
+
+    /// Reserves a container's ports before another agent with the same address can offer them. A failure counts only
+    /// if there is one.
+    fn reserve(&self, id: &Id, mappings: &[Value]) -> Result<(), ReservationError> {
+        let Some(IpAddr::V4(address)) = self.bridge.and(self.host.address) else { return Ok(()) };
+        let is_shared = neighbors::is_shared(address);
+        if !is_shared && !neighbors::others(address).is_empty() {
+            // Their tasks may use these ports, and usually listen on all addresses.
+            self.reservations.remove(id);
+        } else if self.reservations.get(id).is_none() {
+            match Reservation::of(address, mappings) {
+                Ok(reservation) => drop(self.reservations.insert(id, reservation)),
+                Err(error) if is_shared => return Err(error),
+                Err(_) => {}
+            }
+        }
+        Ok(())
     }
 
     fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, BoxError> {
@@ -290,6 +315,10 @@ impl Isolator for Cni {
             {
                 return Err("the bridge maps ports only on IPv4, and the agent has an IPv6 address".into());
             }
+            if let Some(network) = named.iter().copied().find(maps_ports) {
+                let mappings: Vec<_> = network.port_mappings.iter().map(mapping).collect();
+                self.reserve(&launch.subject.id, &mappings)?;
+            }
             let joined = self.join(launch, &named)?;
             if self.bridge.is_some() && named.iter().any(maps_ports) {
                 self.spare_neighbors(&[launch.subject.id.to_string()])?;
@@ -331,6 +360,7 @@ impl Isolator for Cni {
         }
         let _no_repair = self.cleanups.read().unwrap_or_else(PoisonError::into_inner);
         let left = self.pending_cleanups.close(subject);
+        self.reservations.remove(&subject.id);
         unmount(&subject.directory.file(NAMESPACE))?;
         left
     }

@@ -163,6 +163,7 @@ impl Cni {
                 joined,
             }));
         }
+        attached.iter().for_each(|it| self.reserve_again(it));
         let ids: Vec<_> = attached.iter().map(|it| it.id.to_string()).collect();
         let mut detached = Vec::new();
         let outcome = restore_devices(bridge, &mut attached, &mut detached);
@@ -176,6 +177,15 @@ impl Cni {
         let broken = attached.iter().chain(&detached).filter(|it| it.exists()).flat_map(Attached::mappings);
         let host_ports: BTreeSet<_> = broken.map(|mapping| mapping.host_port).collect();
         if host_ports.is_empty() { BrokenMappings::default() } else { BrokenMappings { host_ports, reason } }
+    }
+
+    /// Follows a restart of this agent, and other agents that come and go.
+    fn reserve_again(&self, attached: &Attached) {
+        let _no_cleanup = self.cleanups.write().unwrap_or_else(PoisonError::into_inner);
+        let mappings = attached.joined.mappings.as_array().filter(|_| attached.exists());
+        if let Some(Err(error)) = mappings.map(|mappings| self.reserve(&attached.id, mappings)) {
+            warn!(container = %attached.id, error = chain(&error), "a mapped port has another user");
+        }
     }
 
     /// Leaves only the containers in `attached` whose ports are known not to work.
