@@ -39,6 +39,8 @@ pub(crate) enum Security {
         name: String,
         #[command(flatten)]
         change: Change,
+        #[command(flatten)]
+        daemons: Daemons,
     },
     /// Create a team: a role, a Unix user, and permissions for only those
     #[command(after_help = examples::ADD_TEAM)]

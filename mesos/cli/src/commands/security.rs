@@ -26,7 +26,7 @@ pub(super) async fn security(command: Security) -> anyhow::Result<ExitCode> {
         Security::Rotate(args) => members::rotate(&args).await?,
         Security::Revoke(args) => revoke::revoke(&args).await?,
         Security::CatchUp(args) => catch_up::catch_up(&args).await?,
-        Security::Remove { name, change } => members::remove(&name, &change).await?,
+        Security::Remove { name, change, daemons } => members::remove(&name, &change, &daemons).await?,
         Security::List { directory, json } => members::list(&Authority::open(&directory.dir)?, json)?,
         Security::Sync(change) => publish::change(&change, |_| Ok(())).await?,
         Security::Publish { directory, master } => publish::publish(&directory.dir, master.as_ref()).await?,

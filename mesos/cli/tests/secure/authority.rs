@@ -159,6 +159,22 @@ fn copy_from_before_the_rotation_of_a_node_cannot_remove_it() {
 }
 
 #[test]
+fn removal_revokes_a_certificate_whose_rotation_was_not_published() {
+    let Some(mut secure) = Secure::init("--master 127.0.0.1 --agent 127.0.0.1") else { return };
+    secure.copies = true;
+    secure.shell("cp -a security backup");
+    secure.succeed("security rotate agent/127.0.0.1 --no-publish", &[]);
+    secure.shell(
+        "cp security/agents/127.0.0.1/*.pem backup/agents/127.0.0.1/; rm -r security; mv backup security",
+    );
+    secure.start(&[]);
+    let path = secure.scratch.join("copy-of-agents-127.0.0.1/cert.pem");
+    let serial = Certificate::read(Path::new(&path)).unwrap().serial;
+    secure.succeed("security remove agent/127.0.0.1", &[]);
+    assert!(secure.read("copy-of-masters-127.0.0.1/revoked.txt").contains(&serial));
+}
+
+#[test]
 fn loss_of_a_right_fails_until_it_is_published() {
     let Some(mut secure) = Secure::init("") else { return };
     let nowhere = format!("--master=127.0.0.1:{}", free_port());

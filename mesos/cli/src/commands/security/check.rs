@@ -10,7 +10,7 @@ use libprocess::http::{Certificate, Method, StatusCode};
 use mesos_api::ext::v1::{SecretCall, secret_call};
 use mesos_api::v1::agent;
 use mesos_api::v1::master::Call;
-use mesos_auth::authority::Authority;
+use mesos_auth::authority::{Authority, Member};
 use mesos_auth::{CertificateStatus, DIALBACK_PATH, Role, SignedPolicy};
 use mesos_daemon::security::findings::{Daemon, Finding};
 use mesos_daemon::security::sync::{STATUS_PATH, Status, Version};
@@ -129,13 +129,33 @@ pub(super) async fn certificates(
     master: &Master,
     job_servers: &JobServers,
 ) -> Result<Vec<Certificate>> {
+    read_certificates(directory, daemons(master, job_servers).await?).await
+}
+
+/// Like [`certificates`], but asks only the daemons on a member's hosts.
+pub(super) async fn certificates_of(
+    member: &Member,
+    directory: &Path,
+    master: &Master,
+    job_servers: &JobServers,
+) -> Result<Vec<Certificate>> {
+    let is_on_its_hosts = |api: &Api| {
+        let url = api.url("").replace(['[', ']'], "");
+        member.hosts.iter().any(|host| url.contains(&format!("//{host}:")))
+    };
+    let mut all = daemons(master, job_servers).await?;
+    all.retain(|(role, api)| *role == member.role && is_on_its_hosts(api));
+    read_certificates(directory, all).await
+}
+
+async fn read_certificates(directory: &Path, daemons: Vec<(Role, Api)>) -> Result<Vec<Certificate>> {
     let scratch = Temporary::make()?;
     let read = |(number, (_, api)): (usize, (Role, Api))| {
         let (directory, file) = (directory.to_owned(), scratch.path().join(number.to_string()));
         let address = api.url("").split('/').nth(2).unwrap_or_default().to_owned();
         tokio::task::spawn_blocking(move || Authority::certificate_at(&directory, &address, &file))
     };
-    let all = futures::stream::iter(daemons(master, job_servers).await?).enumerate().map(read);
+    let all = futures::stream::iter(daemons).enumerate().map(read);
     Ok(all.buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter().flatten().flatten().collect())
 }
 

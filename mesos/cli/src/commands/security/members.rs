@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Error, Result, bail, ensure};
+use libprocess::http::Certificate;
 use mesos_auth::Role;
 use mesos_auth::authority::{Authority, Grants, Member, Rotation};
 use serde_json::{Value, json};
 
-use super::publish;
-use crate::args::security::{AddNode, AddPrincipal, Change, Init, Publication, Rotate};
+use super::{check, publish};
+use crate::args::security::{AddNode, AddPrincipal, Change, Daemons, Init, Publication, Rotate};
 use crate::output::{line, note, plain, print, table};
 
 /// Returns the hosts under which this machine reaches itself.
@@ -112,11 +113,15 @@ pub(super) fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet
     names.iter().map(|name| find(authority, name)).collect()
 }
 
-pub(super) async fn remove(name: &str, change: &Change) -> Result<()> {
+pub(super) async fn remove(name: &str, change: &Change, daemons: &Daemons) -> Result<()> {
+    let in_use = certificates_in_use(name, change, daemons).await.unwrap_or_default();
     let mut is_unconfirmed = false;
     let edit = |authority: &mut Authority| {
-        is_unconfirmed =
-            find(authority, name).is_ok_and(|index| authority.is_unconfirmed(&authority.members()[index]));
+        if let Ok(index) = find(authority, name) {
+            // Another copy of the directory may have rotated it without telling the masters.
+            let is_seen = authority.record_certificates_of(index, &in_use);
+            is_unconfirmed = !is_seen && authority.is_unconfirmed(&authority.members()[index]);
+        }
         remove_from(authority, name)
     };
     publish::restrict(change, edit).await?;
@@ -127,6 +132,18 @@ pub(super) async fn remove(name: &str, change: &Change) -> Result<()> {
          revokes such a certificate"
     );
     Ok(())
+}
+
+/// Returns the certificates that the daemons on a member's hosts present, if the cluster can be asked.
+async fn certificates_in_use(name: &str, change: &Change, daemons: &Daemons) -> Option<Vec<Certificate>> {
+    let master = daemons.of(change.publication.target()?);
+    let authority = Authority::open(&change.directory.dir).ok()?;
+    let member = authority.members()[find(&authority, name).ok()?].clone();
+    drop(authority);
+    if member.hosts.is_empty() {
+        return None;
+    }
+    check::certificates_of(&member, &change.directory.dir, &master, &daemons.job_servers).await.ok()
 }
 
 fn remove_from(authority: &mut Authority, name: &str) -> Result<()> {

@@ -227,6 +227,20 @@ impl Authority {
         Ok(recorded)
     }
 
+    /// Records those of the certificates that belong to a member, so that its removal revokes them. Returns whether
+    /// there was one.
+    pub fn record_certificates_of(&mut self, index: usize, certificates: &[Certificate]) -> bool {
+        let Some(member) = self.state.members.get_mut(index) else { return false };
+        let own = certificates.iter().filter(|it| Role::of(it) == Some((member.role, &member.name)));
+        let serials: Vec<_> = own.map(|it| it.subject_serial.as_ref().unwrap_or(&it.serial)).collect();
+        for serial in &serials {
+            if !member.serials.contains(serial) {
+                member.serials.push((*serial).clone());
+            }
+        }
+        !serials.is_empty()
+    }
+
     /// Returns whether a member may have a certificate that another copy of this directory has issued, and that this one
     /// cannot revoke.
     #[must_use]
