@@ -150,6 +150,14 @@ fn local_cluster_limits_only_the_jobs_with_images() {
             "1\n".to_owned(),
         ),
         (
+            "nested",
+            format!(
+                "{image}\nrole = 'a'\ncommand = 'echo >/data/in/file; cd $MESOS_SANDBOX; busybox find . -name file'\n\
+                 volumes = [{{ path = '/data/in', size = 8, id = 'in' }}, {{ path = '/data', size = 8, id = 'out' }}]"
+            ),
+            "./data.in/file\n".to_owned(),
+        ),
+        (
             "directory",
             format!("{image}\nworking_dir = '.'\ncommand = 'pwd'"),
             "/mnt/mesos/sandbox\n".to_owned(),

@@ -112,10 +112,29 @@ fn create(
         volumes::prepare(launch, rootfs, &ids)?;
     }
     limit_capabilities(launch, info);
+    mount_outer_volumes_first(launch, info);
     add_mounts(rootfs, info);
     info.image_user = Some((ids.user, ids.group));
     info.process = Some(OciProcess { ids: Some(ids), apparent_ids, environment, directory, stop_signal });
     Ok(())
+}
+
+/// Reorders the mounts of the volumes so that none hides another, whichever isolators have added them.
+fn mount_outer_volumes_first(launch: &Launch<'_>, info: &mut LaunchInfo) {
+    let sandbox = info.sandbox.clone().unwrap_or_default();
+    let volumes = launch.config.container.iter().flat_map(|container| &container.volumes);
+    let paths: Vec<_> = volumes.map(|volume| sandbox.join(&volume.container_path)).collect();
+    let depth = |mount: &Mount| match mount {
+        Mount::Bind { to, .. } | Mount::Secret { to, .. } if paths.contains(&to.path) => {
+            Some(to.path.components().count())
+        }
+        _ => None,
+    };
+    let mut sorted: Vec<_> = info.mounts.iter().filter(|mount| depth(mount).is_some()).cloned().collect();
+    sorted.sort_by_key(depth);
+    for (slot, mount) in info.mounts.iter_mut().filter(|mount| depth(mount).is_some()).zip(sorted) {
+        *slot = mount;
+    }
 }
 
 /// Gives a debug container the settings of its target.

@@ -1,6 +1,7 @@
 //! Settings that are valid, but often do not do what their author expects.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use super::validate::is_shell_variable;
 use super::variables::port_variable;
@@ -13,6 +14,7 @@ impl Spec {
     /// Returns the likely mistakes in this definition.
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings = self.relative_paths();
+        warnings.extend(self.hidden_volume());
         warnings.extend(self.unseen_downloads());
         warnings.extend(self.signal_to_shell());
         warnings.extend(self.unexpanded_port());
@@ -43,6 +45,21 @@ impl Spec {
                  start the program with 'args'",
                 names.join(", ")
             )
+        })
+    }
+
+    /// Only edition 2 mounts the volumes in the order of their paths.
+    fn hidden_volume(&self) -> Option<String> {
+        if self.has_oci_images() {
+            return None;
+        }
+        self.volumes.iter().enumerate().find_map(|(index, inner)| {
+            let mut later = self.volumes.iter().skip(index + 1);
+            let outer = later.find(|outer| Path::new(&inner.path).starts_with(&outer.path))?;
+            Some(format!(
+                "volume '{}' may hide '{}', and get its data: list the outer one first, or use edition = 2",
+                outer.path, inner.path
+            ))
         })
     }
 
