@@ -47,7 +47,25 @@ impl TaskState {
     }
 }
 
+/// On `TASK_KILLED`: the principal of the operator who has killed the task. It is empty without authentication.
+const KILLED_BY_LABEL: &str = "mesos.ext.killed_by";
+
 impl TaskStatus {
+    /// Names the operator's principal if this status reports a completed kill.
+    pub fn attribute_kill_to_operator(&mut self, principal: &str) {
+        if self.state() == TaskState::TaskKilled {
+            let label =
+                crate::v1::Label { key: KILLED_BY_LABEL.to_owned(), value: Some(principal.to_owned()) };
+            self.labels.get_or_insert_default().labels.push(label);
+        }
+    }
+
+    /// Returns the principal of the operator who has killed the task, which is empty without authentication.
+    #[must_use]
+    pub fn killed_by(&self) -> Option<&str> {
+        self.labels.as_ref()?.labels.iter().rfind(|label| label.key == KILLED_BY_LABEL)?.value.as_deref()
+    }
+
     /// Sets `REASON_AGENT_DRAINING` if this status reports a kill.
     pub fn attribute_kill_to_drain(&mut self) {
         if matches!(self.state(), TaskState::TaskKilling | TaskState::TaskKilled) {

@@ -302,6 +302,9 @@ impl Cluster {
             take(&mut agent.tasks, framework, id);
             take(&mut agent.killed_tasks, framework, id);
         }
+        if !self.operator_kills.is_empty() {
+            self.operator_kills.remove(&(framework.clone(), id.clone()));
+        }
         self.state.tasks_by_state.remove(task.state());
         self.counters.count_active_state(task.framework_id(), task.state(), -1);
         if task.holds_resources() {

@@ -60,6 +60,8 @@ pub struct Cluster {
     /// The tasks that agents had when they became unreachable.
     pub(crate) unreachable_tasks_by_agent: BTreeMap<AgentId, UnreachableTasks>,
     pub(crate) draining: Draining,
+    /// The principal of the operator who has killed each task.
+    pub(crate) operator_kills: BTreeMap<(FrameworkId, mesos_api::v1::TaskId), String>,
     pub(crate) authorizations: BTreeMap<Token, PendingAuthorization>,
     pub(crate) writes: BTreeMap<Token, Write>,
     pub(crate) allocator_calls: BTreeMap<Token, PendingAllocatorCall>,
@@ -94,6 +96,7 @@ impl Cluster {
             removals: RemovalQueue::new(options.agent_removal_rate),
             unreachable_tasks_by_agent: BTreeMap::new(),
             draining: Draining::default(),
+            operator_kills: BTreeMap::new(),
             authorizations: BTreeMap::new(),
             writes: BTreeMap::new(),
             allocator_calls: BTreeMap::new(),

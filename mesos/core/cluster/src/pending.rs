@@ -30,7 +30,7 @@ pub(crate) enum PendingAuthorization {
     Register(Registration),
     Reregister(Reregistration),
     Accept(Acceptance),
-    Operator { request: RequestId, action: OperatorAction },
+    Operator { request: RequestId, action: OperatorAction, principal: Option<String> },
     OperatorOperation(OperatorOperation),
 }
 
@@ -146,8 +146,8 @@ impl Cluster {
             PendingAuthorization::Accept(acceptance) => {
                 self.acceptance_authorized(acceptance, token, allowed, cx)
             }
-            PendingAuthorization::Operator { request, action } => {
-                self.operator_authorized(request, action, all, cx)
+            PendingAuthorization::Operator { request, action, principal } => {
+                self.operator_authorized(request, action, principal, all, cx)
             }
             PendingAuthorization::OperatorOperation(operation) => {
                 self.operator_operation_authorized(operation, all, cx)

@@ -62,12 +62,9 @@ impl Cluster {
         };
         match self.validate_action(&action) {
             Ok(auth_requests) => {
-                self.authorize(
-                    subject,
-                    auth_requests,
-                    PendingAuthorization::Operator { request, action },
-                    cx,
-                );
+                let pending =
+                    PendingAuthorization::Operator { request, action, principal: subject.principal.clone() };
+                self.authorize(subject, auth_requests, pending, cx);
             }
             Err(error) => self.reply(request, Err(error), cx),
         }
@@ -146,6 +143,7 @@ impl Cluster {
         &mut self,
         request: RequestId,
         action: OperatorAction,
+        principal: Option<String>,
         allowed: bool,
         cx: &mut Step<'_>,
     ) {
@@ -156,7 +154,7 @@ impl Cluster {
         match action {
             OperatorAction::Teardown(id) => self.teardown_by_operator(request, &id, cx),
             OperatorAction::KillTask(kill) => {
-                let result = self.kill_by_operator(kill, cx);
+                let result = self.kill_by_operator(kill, principal, cx);
                 self.reply(request, result, cx);
             }
             OperatorAction::MarkAgentGone(id) => self.mark_gone(Some(request), id, cx),

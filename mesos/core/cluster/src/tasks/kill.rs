@@ -100,10 +100,12 @@ impl Cluster {
     pub(crate) fn kill_by_operator(
         &mut self,
         kill: KillTask,
+        principal: Option<String>,
         cx: &mut Step<'_>,
     ) -> Result<(), OperatorError> {
         self.check_kill(&kill)?;
         let KillTask { framework_id, task_id, kill_policy } = kill;
+        self.operator_kills.insert((framework_id.clone(), task_id.clone()), principal.unwrap_or_default());
         self.kill(&framework_id, &Kill { task_id, agent_id: None, kill_policy }, cx);
         Ok(())
     }

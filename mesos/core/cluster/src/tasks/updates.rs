@@ -77,6 +77,11 @@ impl Cluster {
         }
         let framework = update.framework_id.clone();
         let task = update.status.task_id.clone();
+        if !self.operator_kills.is_empty()
+            && let Some(principal) = self.operator_kills.get(&(framework.clone(), task.clone()))
+        {
+            update.status.attribute_kill_to_operator(principal);
+        }
         let own = self.task(&framework, &task).is_some_and(|task| *task.agent_id() == agent);
         let agent_pid = pid.or_else(|| self.agent(&agent).map(|agent| agent.peer.pid.clone()));
         let reached = self.connected_framework(&framework);
