@@ -53,6 +53,18 @@ impl Process for Api {
         self.add(cx, get_json("Status"), "v1/jobs/{name}", "Returns the status of a job.", Self::status);
         let help = "Returns the stored versions of a job, and what each has changed.";
         self.add(cx, get_json("History"), "v1/history/{name}", help, Self::history);
+        let help = "Returns a stored version of a job as a job file. Query parameter: version.";
+        self.add(
+            cx,
+            get_json("Definition").query(&["version"]),
+            "v1/definitions/{name}",
+            help,
+            Self::definition,
+        );
+        let help = "Lists the jobs that need attention.";
+        self.add(cx, get_json("BrokenJobList"), "v1/problems", help, Self::problems);
+        let help = "Returns what is wrong with a job, and its recent events. Query parameter: instance.";
+        self.add(cx, get_json("Explanation").query(&["instance"]), "v1/explain/{name}", help, Self::explain);
         let help = "Returns the instances of a run.";
         self.add(cx, get_json("InstanceList"), "v1/jobs/{name}/runs/{run}", help, Self::run);
         let help = "Returns the status of the leading server.";
@@ -196,6 +208,29 @@ impl Api {
         )
     }
 
+    async fn definition(self, request: Request) -> Outcome {
+        let name = parameter(&request, "name");
+        let version = number_in_query(&request, "version")?;
+        let found =
+            self.read(&request, VIEW, move |jobs, visible, _| jobs.definition(&name, version, visible));
+        respond(&request, found.await?)
+    }
+
+    async fn problems(self, request: Request) -> Outcome {
+        respond(
+            &request,
+            self.read(&request, VIEW, |jobs, visible, now| Ok(jobs.broken_jobs(visible, now))).await?,
+        )
+    }
+
+    async fn explain(self, request: Request) -> Outcome {
+        let name = parameter(&request, "name");
+        let instance = number_in_query(&request, "instance")?;
+        let found =
+            self.read(&request, VIEW, move |jobs, visible, now| jobs.explain(&name, instance, visible, now));
+        respond(&request, found.await?)
+    }
+
     async fn run(self, request: Request) -> Outcome {
         let name = parameter(&request, "name");
         let number = parameter(&request, "run").parse();
@@ -310,6 +345,11 @@ async fn index(server: Server, request: Request) -> Response {
 
 fn parameter(request: &Request, name: &str) -> String {
     request.params.get(name).unwrap_or_default().to_owned()
+}
+
+fn number_in_query<T: std::str::FromStr>(request: &Request, name: &str) -> Result<Option<T>, Response> {
+    let number = request.query.get(name).map(str::parse).transpose();
+    number.map_err(|_| error(ErrorCode::InvalidRequest, format!("{name}: expected a number")))
 }
 
 fn job_file(request: &Request) -> Result<Spec, Response> {

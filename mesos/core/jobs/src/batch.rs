@@ -6,6 +6,7 @@ use std::time::Duration;
 use stout::Time;
 
 use crate::error::{Error, require};
+use crate::events::StopReason;
 use crate::header::{Goal, Header};
 use crate::instance::{Outcome, Wait};
 use crate::job::Job;
@@ -161,7 +162,7 @@ impl Job {
         self.add_instances(run.number, run.count);
         for (_, instance) in self.instances.range_mut(run.keys()) {
             if instance.outcome == Some(Outcome::Succeeded) {
-                instance.stop_all(step);
+                instance.stop_all(StopReason::RunEnded, step);
             } else if instance.tasks.is_empty() {
                 instance.request_task(step);
             } else {
@@ -186,7 +187,7 @@ impl Job {
 
     fn stop_instances(&mut self, run: &Run, step: &mut Step) {
         for (_, instance) in self.instances.range_mut(run.keys()) {
-            instance.stop_all(step);
+            instance.stop_all(StopReason::RunEnded, step);
             instance.kill_drained(Duration::ZERO, step);
         }
     }

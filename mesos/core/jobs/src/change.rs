@@ -155,6 +155,7 @@ impl Scheduler {
         let serial = self.serial_of_decision(now);
         let next_version = self.state.job(name).map_or(1, |job| job.header.next_version_number());
         let job = self.state.jobs.entry(name.to_owned()).or_default();
+        let earlier_rollout = job.header.rollout.id;
         let mut run = None;
         match change {
             Change::Apply { spec: file, volumes } => {
@@ -180,6 +181,9 @@ impl Scheduler {
                 job.pin_by_operator(instance, &agent, &self.inventory, serial, now)
             }
             Change::Migrate { agents } => job.evict(|agent| agents.iter().any(|id| id == agent), now),
+        }
+        if job.header.rollout.id != earlier_rollout {
+            job.header.edit().rollout_author.clone_from(&author);
         }
         if job.header.current.number >= next_version {
             let version = &mut job.header.edit().current;

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::canaries::Canaries;
 use crate::digests::Digests;
 use crate::instance::Key;
-use crate::rollout::Rollout;
+use crate::rollout::{Rollout, RolloutState};
 use crate::run::{Parameters, Run};
 use crate::spec::{Spec, is_default};
 
@@ -32,6 +32,9 @@ pub(crate) struct Header {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) stopped_at_serial: Option<u64>,
     pub(crate) rollout: Rollout,
+    /// The principal that has requested it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) rollout_author: Option<String>,
     /// Oldest first.
     pub(crate) runs: Vec<Run>,
     /// The time in seconds up to which the schedule has been handled.
@@ -128,6 +131,10 @@ pub(crate) struct Pull {
 }
 
 impl Header {
+    pub(crate) fn author_of_active_change(&self) -> Option<String> {
+        self.rollout_author.as_ref().filter(|_| self.rollout.state == RolloutState::InProgress).cloned()
+    }
+
     pub(crate) fn versions(&self) -> impl DoubleEndedIterator<Item = &Version> {
         self.history.iter().chain([&self.current])
     }

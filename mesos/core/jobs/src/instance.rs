@@ -7,6 +7,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
+use crate::events::{EventKind, StopReason, StoredEvent};
 use crate::room::Room;
 use crate::spec::{Spec, is_default};
 use crate::step::Step;
@@ -62,6 +63,9 @@ pub(crate) struct StoredInstance {
     pub(crate) is_updating: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) room: Option<Box<Room>>,
+    /// Oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) events: Vec<StoredEvent>,
 }
 
 /// A stored instance, with what only the leader knows about it.
@@ -266,22 +270,26 @@ impl Instance {
     }
 
     /// Starts to stop the selected tasks. One that may have clients first leaves discovery.
-    pub(crate) fn stop(&mut self, is_selected: impl Fn(&Task) -> bool, step: &mut Step) {
+    pub(crate) fn stop(&mut self, is_selected: impl Fn(&Task) -> bool, reason: StopReason, step: &mut Step) {
         if step.is_holding {
             return;
         }
+        let mut events = Vec::new();
         for task in self.tasks_mut().filter(|task| !task.is_stopping() && is_selected(task)) {
+            let message = reason.describe(task, step.author.as_deref());
+            events.push(StoredEvent::new(EventKind::Stopping, task, &message, step.now));
             if task.is_healthy() && !task.ports.is_empty() {
                 task.enter(Phase::Draining, step.now);
             } else {
                 task.kill(step);
             }
         }
+        events.into_iter().for_each(|event| self.record(event));
     }
 
     /// Stops all tasks, and gives up the missing ones, which are killed if they return.
-    pub(crate) fn stop_all(&mut self, step: &mut Step) {
-        self.stop(|_| true, step);
+    pub(crate) fn stop_all(&mut self, reason: StopReason, step: &mut Step) {
+        self.stop(|_| true, reason, step);
         if !step.is_holding {
             self.forget_missing_tasks();
         }
@@ -303,7 +311,7 @@ impl Instance {
         }
         let kept = selected().find(|task| task.is_serving()).or(selected().next());
         let kept = kept.map(|task| task.id.clone());
-        self.stop(|task| is_selected(task) && Some(&task.id) != kept.as_ref(), step);
+        self.stop(|task| is_selected(task) && Some(&task.id) != kept.as_ref(), StopReason::Duplicate, step);
     }
 
     /// Kills the tasks that have been out of discovery for `drain_delay`.

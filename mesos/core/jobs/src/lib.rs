@@ -54,6 +54,7 @@ mod downgrade;
 mod duplicate_volumes;
 mod edits;
 mod error;
+mod events;
 mod files;
 mod fit;
 mod header;

@@ -9,6 +9,7 @@ use std::time::Duration;
 use stout::Time;
 
 use crate::amounts::Amounts;
+use crate::events::{EventKind, StoredEvent};
 use crate::fit::{Claim, Request};
 use crate::header::Version;
 use crate::instance::{Instance, Key, Wait};
@@ -246,6 +247,8 @@ impl Job {
             instance.keep_room(Room::of_spec(spec, &task.agent));
         }
         instance.lacks_room = false;
+        let message = format!("version {} on {}", definition.version.number, task.hostname);
+        instance.record(StoredEvent::new(EventKind::Placed, &task, &message, now));
         // Most instances never have a second task, and the default capacity is four.
         instance.edit().tasks.reserve_exact(1);
         instance.edit().tasks.push(task);

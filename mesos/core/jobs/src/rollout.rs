@@ -116,6 +116,7 @@ impl Job {
         }
         header.goal = goal;
         header.rollout = Rollout { id: header.rollout.id + 1, ..Rollout::default() };
+        header.rollout_author = None;
         header.rollback_cause = None;
         header.awaited_run = None;
         self.due = now;

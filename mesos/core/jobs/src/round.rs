@@ -60,6 +60,7 @@ impl Scheduler {
         let Some(job) = self.state.jobs.get_mut(name) else { return };
         step.due = Time::MAX;
         step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);
+        step.author = job.header.author_of_active_change();
         step.needs_agents = !job.complete_addresses(&self.inventory);
         job.advance(&self.inventory, step);
         if !step.is_holding {
@@ -118,6 +119,7 @@ impl Scheduler {
                 let Some(job) = self.state.jobs.get_mut(name) else { continue };
                 step.due = job.due;
                 step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);
+                step.author = job.header.author_of_active_change();
                 step.needs_agents = false;
                 job.place(&mut placement, step);
                 job.make_room(&mut placement, step);

@@ -4,13 +4,16 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
 use crate::Change;
-use crate::view::{DrainVerdict, Endpoint, History, Plan, ServerStatus, Status};
+use crate::view::{
+    BrokenJob, Definition, DrainVerdict, Endpoint, Explanation, History, Plan, ServerStatus, Status,
+};
 
 fn schemas() -> Value {
     let settings =
         SchemaSettings::draft2020_12().with(|it| it.definitions_path = "/components/schemas".into());
     let mut generator = settings.clone().for_serialize().into_generator();
     generator.subschema_for::<(Status, ServerStatus, Plan, Endpoint, DrainVerdict, History)>();
+    generator.subschema_for::<(BrokenJob, Explanation, Definition)>();
     let mut all = generator.take_definitions(true);
     let mut inline = settings.with(|it| it.inline_subschemas = true).into_generator();
     let actions = inline.subschema_for::<Change>().to_value()["oneOf"].as_array().unwrap().clone();

@@ -7,6 +7,7 @@ mod pass;
 
 use std::time::Duration;
 
+use crate::events::StopReason;
 use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
 use crate::job::{Extent, Job, Standing};
@@ -127,14 +128,14 @@ impl Job {
                 continue;
             }
             if stand_ins.len() < uncovered && instance.is_healthy() {
-                instance.stop(|task| !task.is_healthy(), step);
+                instance.stop(|task| !task.is_healthy(), StopReason::Unwanted, step);
                 instance.wait = Wait::Nothing;
                 // An unconfirmed task stays, but may be dead, so it does not replace another stand-in.
                 if pass.is_subscribed && instance.is_serving() {
                     stand_ins.push(*key);
                 }
             } else {
-                instance.stop_all(step);
+                instance.stop_all(StopReason::Unwanted, step);
             }
         }
         stand_ins

@@ -7,6 +7,10 @@ use mesos_task_options::features::Feature;
 /// The number of different reasons in a description.
 const REASONS_MAX: usize = 5;
 
+const DEFAULT_PORTS: std::ops::RangeInclusive<u16> = 31000..=32000;
+const PORT_HINT: &str =
+    "agents offer only the ports in their --resources, by default 31000 to 32000, and 0 selects a free one";
+
 /// Why an instance does not fit on an agent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Misfit {
@@ -98,11 +102,16 @@ impl Shortage {
         for misfit in self.0.values().filter(|misfit| is_selected(misfit)) {
             *counts.entry(misfit.to_string()).or_default() += 1;
         }
-        let reasons: Vec<_> = counts
+        let mut reasons: Vec<_> = counts
             .into_iter()
             .take(REASONS_MAX)
             .map(|(reason, count)| format!("{reason} on {count} agent{}", if count == 1 { "" } else { "s" }))
             .collect();
+        let is_unusual =
+            |misfit: &Misfit| matches!(misfit, Misfit::Port(port) if !DEFAULT_PORTS.contains(port));
+        if self.any(|misfit| is_selected(misfit) && is_unusual(misfit)) {
+            reasons.push(PORT_HINT.to_owned());
+        }
         (!reasons.is_empty()).then(|| reasons.join("; "))
     }
 }

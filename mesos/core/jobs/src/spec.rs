@@ -8,6 +8,7 @@ mod file;
 mod member;
 mod parse;
 mod port;
+mod print;
 mod schedule;
 mod templates;
 mod units;

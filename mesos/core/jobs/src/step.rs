@@ -16,6 +16,8 @@ pub(crate) struct Step {
     pub(crate) is_log_verified: bool,
     /// Whether the job that is advancing must stop no task and start none with a volume, because agents are awaited.
     pub(crate) is_holding: bool,
+    /// The principal whose change of that job is in progress.
+    pub(crate) author: Option<String>,
     /// Whether a decision is waiting for a current list of agents.
     pub(crate) needs_agents: bool,
     pub(crate) effects: Vec<Effect>,

@@ -9,6 +9,7 @@ use std::time::Duration;
 use stout::Time;
 
 use crate::amounts::Amounts;
+use crate::events::StopReason;
 use crate::fit::{Available, Request};
 use crate::instance::{Instance, Key};
 use crate::inventory::KnownAgent;
@@ -156,7 +157,7 @@ impl Job {
             Prospect::Helps => {
                 instance.keep_room(Room::of_task(task));
                 instance.keep_room(Room::of_spec(spec, &agent));
-                instance.stop(|_| true, step);
+                instance.stop(|_| true, StopReason::MakesRoom, step);
                 let awaited = placement.awaited.entry(spec.role.clone()).or_default();
                 *awaited = *awaited + Amounts::of_spec(spec).beyond(Amounts::of_task(task));
                 step.log(format!("stopping task {} to make room for its successor", task.id));

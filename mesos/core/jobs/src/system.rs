@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::events::StopReason;
 use crate::header::Goal;
 use crate::instance::{Key, Wait};
 use crate::inventory::Inventory;
@@ -44,7 +45,7 @@ impl Job {
             let is_abandoned =
                 instance.is_on_hold && instance.tasks.is_empty() && !instance.awaits_missing_task();
             // Adoption can combine the instances of different logs.
-            instance.stop(|task| task.agent != id, step);
+            instance.stop(|task| task.agent != id, StopReason::Duplicate, step);
             if is_excluded || is_abandoned || !assigned.insert(id) {
                 instance.edit().agent = None;
             } else if instance.is_on_hold {

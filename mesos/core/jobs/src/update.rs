@@ -5,6 +5,7 @@ use mesos_api::v1::{TaskState, TaskStatus};
 use mesos_task_options::labels::{self, EXIT_CODE_LABEL, FAILED_MEMBER_LABEL};
 use stout::{Backoff, Time};
 
+use crate::events::{EventKind, StoredEvent};
 use crate::instance::{Exit, Key, Outcome, Wait};
 use crate::job::Job;
 use crate::rollout::{FailedTask, RolloutState};
@@ -66,6 +67,35 @@ pub(crate) fn truncated(message: &str) -> &str {
     &message[..message.floor_char_boundary(MESSAGE_BYTES_MAX)]
 }
 
+/// Returns the first paragraph of a message. After it, an out-of-memory kill has the kernel's statistics.
+fn summary(status: &TaskStatus) -> &str {
+    truncated(status.message().split("\n\n").next().unwrap_or_default())
+}
+
+fn kind_of_end(task: &Task, status: &TaskStatus, is_service: bool) -> EventKind {
+    match (Presence::of(status), status.state()) {
+        (Presence::Missing, _) => EventKind::Unreachable,
+        (_, TaskState::TaskKilled) if status.healthy != Some(false) || task.is_stopping() => {
+            EventKind::Killed
+        }
+        (_, TaskState::TaskFinished) if !is_service || task.is_stopping() => EventKind::Finished,
+        _ => EventKind::Failed,
+    }
+}
+
+/// Returns the event for a task that has just entered its phase.
+fn event_of_phase(task: &Task, earlier: Phase, status: &TaskStatus, now: Time) -> Option<StoredEvent> {
+    let problem = match (earlier, task.phase) {
+        (_, Phase::Healthy) => return Some(StoredEvent::new(EventKind::Healthy, task, "", now)),
+        (_, Phase::Unhealthy) if status.healthy == Some(false) => {
+            task.health_error.as_deref().unwrap_or("the health check is failing")
+        }
+        (Phase::Healthy, Phase::Starting) => "the readiness check is not passing",
+        _ => return None,
+    };
+    Some(StoredEvent::new(EventKind::Unhealthy, task, problem, now).with_output(task, None))
+}
+
 /// Returns how a task ended.
 fn describe(task: &Task, status: &TaskStatus) -> String {
     let message = match (status.state(), status.healthy, status.reason()) {
@@ -74,7 +104,12 @@ fn describe(task: &Task, status: &TaskStatus) -> String {
         }
         (_, _, Reason::MaxCompletionTimeReached) => "the timeout expired".to_owned(),
         (_, _, Reason::AgentDraining) => "the agent was drained".to_owned(),
-        _ => truncated(status.message()).to_owned(),
+        (TaskState::TaskKilled, ..) if !task.is_stopping() => match status.killed_by() {
+            Some("") => "killed by an operator".to_owned(),
+            Some(principal) => format!("killed by {}", truncated(principal)),
+            None => summary(status).to_owned(),
+        },
+        _ => summary(status).to_owned(),
     };
     let text = format!("{}: {message}", status.state().as_str_name());
     text.trim_end_matches([':', ' ']).to_owned()
@@ -123,9 +158,13 @@ impl Job {
         let dying = (status.state() == TaskState::TaskKilling).then(|| task.clone());
         let phase = task.phase_after(status);
         if phase != task.phase {
+            let earlier = task.phase;
             task.enter(phase, now);
             self.due = now;
             let task = task.clone();
+            if let Some(event) = event_of_phase(&task, earlier, status, now) {
+                instance.record(event);
+            }
             self.record_start(key, &task);
         }
         if let Some(task) = dying {
@@ -158,7 +197,11 @@ impl Job {
             if is_healthy {
                 failing.remove(sidecar);
             } else if is_known {
-                failing.insert(sidecar.to_owned(), truncated(status.message()).to_owned());
+                failing.insert(sidecar.to_owned(), summary(status).to_owned());
+                let message = format!("sidecar '{sidecar}' is restarting: {}", summary(status));
+                let event = StoredEvent::new(EventKind::Unhealthy, task, &message, now);
+                let event = event.with_output(task, Some(sidecar.to_owned()));
+                instance.record(event);
             }
             self.due = now;
         }
@@ -180,17 +223,21 @@ impl Job {
 
     pub(crate) fn record_exit(&mut self, key: Key, task: &Task, status: &TaskStatus, now: Time) {
         self.keep_room_of_lost_task(key, task, Presence::of(status) == Presence::Terminated);
+        let kind = kind_of_end(task, status, self.is_service());
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.renew_request();
         self.due = now;
+        let mut message = describe(task, status);
+        if kind == EventKind::Failed && status.state() == TaskState::TaskFinished {
+            message += r#"; a service must keep running, so give a command that ends kind = "batch""#;
+        }
+        let label = |key| labels::value(status.labels.as_ref(), key);
+        let failed_member = label(FAILED_MEMBER_LABEL).map(|name| truncated(name).to_owned());
+        instance.record(StoredEvent::new(kind, task, &message, now).with_output(task, failed_member.clone()));
         // The end of a replaced task must not hide that of a failed one.
         if !task.is_stopping() || instance.tasks.is_empty() {
-            let label = |key| labels::value(status.labels.as_ref(), key);
-            instance.edit().last_exit = Some(Exit {
-                code: label(EXIT_CODE_LABEL).and_then(|code| code.parse().ok()),
-                failed_member: label(FAILED_MEMBER_LABEL).map(|name| truncated(name).to_owned()),
-                ..Exit::new(task, describe(task, status))
-            });
+            let code = label(EXIT_CODE_LABEL).and_then(|code| code.parse().ok());
+            instance.edit().last_exit = Some(Exit { code, failed_member, ..Exit::new(task, message) });
         }
     }
 

@@ -1,6 +1,7 @@
 //! The responses of the HTTP API. A field with a default is missing in the responses of older servers.
 
 mod drain;
+mod explanation;
 mod history;
 mod instances;
 mod render;
@@ -8,10 +9,12 @@ mod render;
 use std::collections::BTreeMap;
 use std::fmt;
 
-pub use drain::{DrainVerdict, Interruption};
-pub use history::{History, StoredVersion, VersionResult};
+pub use drain::{DrainEffect, DrainVerdict, Interruption, Migration};
+pub use explanation::{BrokenJob, Explanation, InstanceEvent, OutputLocation};
+pub use history::{Definition, History, StoredVersion, VersionResult};
 use serde::{Deserialize, Serialize};
 
+pub use crate::events::{EVENTS_MAX, EventKind};
 use crate::rollout::Rollout;
 use crate::run::Run;
 use crate::spec::{Difference, Kind, Spec, is_default};

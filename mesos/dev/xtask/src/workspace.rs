@@ -115,7 +115,7 @@ mod tests {
             "tonic-health" | "tonic-prost" | "tonic-prost-build" | "tonic-reflection" | "tower" => {
                 "tonic".to_owned()
             }
-            "toml_parser" => "toml".to_owned(),
+            "toml_parser" | "toml_writer" => "toml".to_owned(),
             "idna_adapter" => "url".to_owned(),
             "equivalent" => "imbl".to_owned(),
             "serde" => "serde_json".to_owned(),

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use stout::Time;
 
+use crate::events::StopReason;
 use crate::header::Version;
 use crate::instance::{Instance, Key, Wait};
 use crate::job::Job;
@@ -235,7 +236,7 @@ impl Pass {
         let is_outdated = |task: &Task| !self.is_current(task);
         if instance.tasks.len() > 1 && self.is_subscribed {
             if instance.tasks.iter().any(|task| self.is_current(task) || self.works(task)) {
-                instance.stop(|task| is_outdated(task) && !self.works(task), step);
+                instance.stop(|task| is_outdated(task) && !self.works(task), StopReason::Outdated, step);
             }
             instance.stop_duplicates(is_outdated, step);
             instance.stop_duplicates(|task| self.is_current(task), step);
@@ -248,7 +249,9 @@ impl Pass {
             }
             Decision::Start => self.replace(instance, step),
             Decision::Retire => {
-                instance.stop(|task| is_outdated(task) && (!self.keeps_old_tasks || task.is_evicted), step);
+                let is_retired =
+                    |task: &Task| is_outdated(task) && (!self.keeps_old_tasks || task.is_evicted);
+                instance.stop(is_retired, StopReason::Outdated, step);
                 instance.wait = Wait::Nothing;
                 instance.end_turn();
             }
@@ -268,7 +271,7 @@ impl Pass {
         if let Some(room) = broken.map(Room::of_broken_task) {
             instance.keep_room(room);
         }
-        instance.stop(|task| !self.works(task), step);
+        instance.stop(|task| !self.works(task), StopReason::Broken, step);
         instance.request_task(step);
     }
 

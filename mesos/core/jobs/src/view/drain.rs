@@ -16,6 +16,40 @@ use crate::spec::Kind;
 pub struct DrainVerdict {
     /// The services that it would interrupt.
     pub interruptions: Vec<Interruption>,
+    /// Each job that has a task on the agents.
+    #[serde(default)]
+    pub effects: Vec<DrainEffect>,
+}
+
+/// What a drain would do to one job.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct DrainEffect {
+    /// Its name.
+    pub job: String,
+    /// The number of its tasks on the agents.
+    pub tasks: usize,
+    /// The number of its instances that have a healthy task on another agent.
+    pub healthy_elsewhere: usize,
+    /// The number of instances that it should have.
+    pub count: u32,
+    /// What a migration before the drain does with these tasks.
+    pub migration: Migration,
+    /// What keeps an instance from starting, which may be the replacement of one of these tasks.
+    pub problem: Option<String>,
+}
+
+/// What a migration does with the tasks of a job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum Migration {
+    /// It replaces them on other agents.
+    Moves,
+    /// It waits for them to end.
+    Waits,
+    /// They are bound to their agent, so the drain stops them.
+    Stays,
 }
 
 /// A service that a drain would interrupt.
@@ -32,16 +66,46 @@ pub struct Interruption {
     pub is_pinned: bool,
 }
 
+impl InstanceStatus {
+    fn is_on(&self, agents: &[String]) -> bool {
+        self.agent_id.as_ref().is_some_and(|id| agents.contains(id))
+    }
+}
+
 impl Status {
+    /// Returns what a drain of the agents with these IDs would do to this job, if it has a task there.
+    pub fn drain_effect(&self, agents: &[String]) -> Option<DrainEffect> {
+        let is_live = |row: &&InstanceStatus| row.state != InstanceState::Unreachable;
+        let tasks = self.instances.iter().filter(is_live).filter(|row| row.is_on(agents)).count();
+        let migration = match self.spec.kind {
+            Kind::Service if !self.spec.is_stateful() => Migration::Moves,
+            Kind::Service | Kind::System => Migration::Stays,
+            Kind::Batch | Kind::Scheduled => Migration::Waits,
+        };
+        (tasks > 0).then(|| DrainEffect {
+            job: self.summary.name.clone(),
+            tasks,
+            healthy_elsewhere: self.healthy_elsewhere(agents),
+            count: self.summary.count,
+            migration,
+            problem: self.instances.iter().find_map(|row| row.problem.clone()),
+        })
+    }
+
+    fn healthy_elsewhere(&self, agents: &[String]) -> usize {
+        let rows =
+            self.instances.iter().filter(|row| row.state == InstanceState::Running && !row.is_on(agents));
+        BTreeSet::from_iter(rows.map(|row| row.index)).len()
+    }
+
     /// Returns what a drain of the agents with these IDs would do to this job, if that needs attention.
     pub fn interruption(&self, agents: &[String]) -> Option<Interruption> {
-        let is_drained = |row: &InstanceStatus| row.agent_id.as_ref().is_some_and(|id| agents.contains(id));
-        let healthy = || self.instances.iter().filter(|row| row.state == InstanceState::Running);
-        if self.spec.kind != Kind::Service || !healthy().any(is_drained) {
+        let is_interrupted = |row: &InstanceStatus| row.state == InstanceState::Running && row.is_on(agents);
+        if self.spec.kind != Kind::Service || !self.instances.iter().any(is_interrupted) {
             return None;
         }
         let Summary { name, count, .. } = &self.summary;
-        let left = BTreeSet::from_iter(healthy().filter(|row| !is_drained(row)).map(|row| row.index)).len();
+        let left = self.healthy_elsewhere(agents);
         let minimum = self.spec.min_healthy(self.spec.count).min(*count);
         let is_below_minimum = left < minimum as usize;
         let breaks_min_healthy = is_below_minimum && self.spec.update.min_healthy.is_some();
@@ -66,7 +130,11 @@ impl Scheduler {
         let drained: BTreeSet<_> = agents.iter().collect();
         let affected =
             self.state.live_jobs().filter(|job| job.tasks().any(|task| drained.contains(&task.agent)));
-        let statuses = affected.filter_map(|job| self.status(&job.spec().name, visible, now).ok());
-        DrainVerdict { interruptions: statuses.filter_map(|status| status.interruption(agents)).collect() }
+        let mut verdict = DrainVerdict::default();
+        for status in affected.filter_map(|job| self.status(&job.spec().name, visible, now).ok()) {
+            verdict.interruptions.extend(status.interruption(agents));
+            verdict.effects.extend(status.drain_effect(agents));
+        }
+        verdict
     }
 }

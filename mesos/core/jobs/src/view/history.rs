@@ -40,6 +40,16 @@ pub struct StoredVersion {
     pub rollback_differences: Vec<Difference>,
 }
 
+/// A version as a job file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Definition {
+    /// Its number.
+    pub version: u64,
+    /// The TOML text. If it has masked secrets, it cannot be applied until they are replaced.
+    pub file: String,
+}
+
 /// What became of a version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -70,6 +80,29 @@ impl Header {
 }
 
 impl Scheduler {
+    /// Returns a stored version of a job, by default the current one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the job or the version does not exist or is not visible.
+    pub fn definition(
+        &self,
+        name: &str,
+        number: Option<u64>,
+        visible: Permission<'_>,
+    ) -> Result<Definition, Error> {
+        let header = &self.visible(name, visible)?.header;
+        let number = number.unwrap_or(header.current.number);
+        let version = header.versions().find(|version| version.number == number && visible(&version.spec));
+        let version = version.ok_or_else(|| {
+            Error::Invalid(format!(
+                "job '{name}' has no stored version {number}; see 'mesos job history {name}'"
+            ))
+        })?;
+        let spec = Spec { keep_count: version.keeps_count, ..Spec::clone(&version.spec) };
+        Ok(Definition { version: number, file: spec.to_file() })
+    }
+
     /// Returns the stored versions of a job.
     ///
     /// # Errors

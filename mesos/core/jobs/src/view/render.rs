@@ -34,10 +34,6 @@ impl Scheduler {
         let job = self.visible(name, visible)?;
         let mut versions: Vec<_> = job.header.versions().map(|version| version.number).collect();
         versions.sort_unstable();
-        let hidden_runs: Vec<_> = job.older_runs().map(|run| run.number).collect();
-        let is_shown = |key: &Key| job.is_service() || key.run > 0 && !hidden_runs.contains(&key.run);
-        let shown = job.instances.iter().filter(|(key, _)| is_shown(key));
-        let rows = shown.flat_map(|(key, instance)| self.rows(job, *key, instance, now));
         let digests = job.header.digests.get(&job.header.current.revision).into_iter().flatten();
         Ok(Status {
             summary: self.summary(job),
@@ -51,8 +47,16 @@ impl Scheduler {
             framework_id: self.state.identity.framework_id.clone(),
             master: self.master.clone(),
             runs: job.header.runs.clone(),
-            instances: rows.chain(job.rival_rows()).chain(job.duplicate_rows()).collect(),
+            instances: self.shown_rows(job, now).collect(),
         })
+    }
+
+    pub(super) fn shown_rows(&self, job: &Job, now: Time) -> impl Iterator<Item = InstanceStatus> {
+        let hidden_runs: Vec<_> = job.older_runs().map(|run| run.number).collect();
+        let is_shown = move |key: &Key| job.is_service() || key.run > 0 && !hidden_runs.contains(&key.run);
+        let shown = job.instances.iter().filter(move |(key, _)| is_shown(key));
+        let rows = shown.flat_map(move |(key, instance)| self.rows(job, *key, instance, now));
+        rows.chain(job.rival_rows()).chain(job.duplicate_rows())
     }
 
     /// Returns the instances of a listed run.
@@ -136,7 +140,7 @@ impl Scheduler {
         self.subscription.problem(role).or_else(|| is_cut_off.then(cut_off))
     }
 
-    fn summary(&self, job: &Job) -> Summary {
+    pub(super) fn summary(&self, job: &Job) -> Summary {
         let header = &job.header;
         let is_unobserved = self.disconnected_since().is_some() && header.goal == Goal::Run;
         let is_active = header.rollout.state.is_active() || header.runs.iter().any(Run::is_active);

@@ -12,7 +12,12 @@ fn instances_follow_the_placement_or_say_why_they_wait() {
         ("placement.attributes.zone = 'b'", "b1 b1 b1 b1", ""),
         ("placement.attributes.rack = '1'", "", "attribute 'rack' is missing or different on 3 agents"),
         ("placement.max_per_agent = 1", "a1 a2 b1", "max_per_agent is reached on 3 agents"),
-        ("ports = { a = 0, b = 1000 }", "a1 a2 b1", "port 1000 is not available on 3 agents"),
+        (
+            "ports = { a = 0, b = 1000 }",
+            "a1 a2 b1",
+            "port 1000 is not available on 3 agents; agents offer only the ports in their --resources, by default 31000 to \
+             32000, and 0 selects a free one",
+        ),
         ("resources.gpus = 1", "", "not enough gpus on 3 agents"),
     ] {
         let mut harness = Harness::new(&["a1", "a2", "b1"]);

@@ -289,6 +289,19 @@ impl Operator<'_> {
             let history = harness.scheduler.history(&job.name, all).unwrap();
             assert!(history.versions.iter().any(|version| version.number == job.version), "{history:?}");
             assert!(history.versions.iter().all(|version| version.time.is_some()), "{history:?}");
+            let file = harness.scheduler.definition(&job.name, None, all).unwrap().file;
+            let file = file.replace("{ masked = true }", "'***'");
+            let printed = Spec { keep_count: false, ..Spec::parse(&file).expect(&file) };
+            assert_eq!(printed, status_of(harness, &job.name).unwrap().spec, "{file}");
+            let events = harness.scheduler.explain(&job.name, None, all, now).unwrap().events;
+            for event in &events {
+                let own = events.iter().filter(|it| (it.run, it.instance) == (event.run, event.instance));
+                assert!(own.count() <= mesos_jobs::view::EVENTS_MAX, "{events:?}");
+            }
+        }
+        for broken in harness.scheduler.broken_jobs(all, now) {
+            let explanation = harness.scheduler.explain(&broken.summary.name, None, all, now).unwrap();
+            assert!(!explanation.reasons.is_empty(), "{broken:?}");
         }
         assert_eq!(harness.scheduler.server_status(all).waiting, None);
         assert_eq!(harness.scheduler.stop_waiting(now), Ok(None));
@@ -296,6 +309,9 @@ impl Operator<'_> {
         let routes = [
             "jobs",
             "history",
+            "definitions",
+            "explain",
+            "problems",
             "drain",
             "endpoints",
             "discovery",

@@ -1,0 +1,234 @@
+//! Which jobs are broken, and why.
+
+use std::cmp::Reverse;
+
+use serde::{Deserialize, Serialize};
+use stout::Time;
+
+use super::{EventKind, InstanceState, InstanceStatus, JobState, Summary};
+use crate::admission::Permission;
+use crate::error::Error;
+use crate::events::{StoredEvent, StoredSandbox};
+use crate::instance::Key;
+use crate::job::Job;
+use crate::scheduler::Scheduler;
+
+const REASONS_MAX: usize = 10;
+const LISTED_EVENTS_MAX: usize = 100;
+
+/// A job that needs attention.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct BrokenJob {
+    /// Its overview.
+    pub summary: Summary,
+    /// The first of its [`Explanation::reasons`].
+    pub reason: String,
+}
+
+/// Why a job, or one of its instances, is in its state.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Explanation {
+    /// The job's overview.
+    pub summary: Summary,
+    /// Up to ten different things that are wrong.
+    pub reasons: Vec<String>,
+    /// The latest 100 events, newest first.
+    pub events: Vec<InstanceEvent>,
+    /// The output that most likely explains the reasons.
+    pub output: Option<OutputLocation>,
+}
+
+/// Something that has happened to an instance.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct InstanceEvent {
+    /// When the job server learned of it, in seconds since the epoch.
+    pub time: i64,
+    /// The instance's index.
+    pub instance: u32,
+    /// The run, or 0 for a service.
+    pub run: u64,
+    /// The task.
+    pub task_id: String,
+    /// What has happened.
+    pub kind: EventKind,
+    /// The details.
+    pub message: String,
+    /// The output that may explain it.
+    pub output: Option<OutputLocation>,
+}
+
+/// Where the files `stdout` and `stderr` of a container are.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct OutputLocation {
+    /// The instance's task.
+    pub task_id: String,
+    /// The init step or sidecar, unless it is the main task.
+    pub container: Option<String>,
+    /// The agent.
+    pub agent_id: String,
+    /// The directory in the agent's `/files` API.
+    pub directory: String,
+}
+
+impl Scheduler {
+    /// Returns the visible jobs that need attention, the failed ones first.
+    pub fn broken_jobs(&self, visible: Permission<'_>, now: Time) -> Vec<BrokenJob> {
+        let jobs = self.state.live_jobs().filter(|job| visible(job.spec()));
+        let mut broken: Vec<_> = jobs.filter_map(|job| self.broken_job(job, now)).collect();
+        broken.sort_by_key(|job| (job.summary.state != JobState::Failed, job.summary.healthy > 0));
+        broken
+    }
+
+    fn broken_job(&self, job: &Job, now: Time) -> Option<BrokenJob> {
+        let summary = self.summary(job);
+        let problem = || {
+            self.shown_rows(job, now).find_map(|row| describe(&[(problem_of(&row)?, vec![row.index])]).pop())
+        };
+        let reason = match summary.state {
+            JobState::Unknown => self.problem(&job.spec().role)?,
+            JobState::Failed | JobState::Degraded | JobState::RollingBack => problem()
+                .or_else(|| summary.rollout.error.clone())
+                .or_else(|| job.header.rollback_cause.clone())
+                .unwrap_or_else(|| {
+                    let step =
+                        self.shown_rows(job, now).find_map(|row| row.reason).map(|it| format!(": {it}"));
+                    format!(
+                        "{} of {} instances are healthy{}",
+                        summary.healthy,
+                        summary.count,
+                        step.unwrap_or_default()
+                    )
+                }),
+            JobState::Deploying => problem()?,
+            JobState::Running if summary.pending > 0 || !summary.kind.is_service() => problem()?,
+            _ => return None,
+        };
+        Some(BrokenJob { summary, reason })
+    }
+
+    /// Explains the state of a job, or of only one instance.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no such job is visible, or it lacks the instance.
+    pub fn explain(
+        &self,
+        name: &str,
+        instance: Option<u32>,
+        visible: Permission<'_>,
+        now: Time,
+    ) -> Result<Explanation, Error> {
+        let job = self.visible(name, visible)?;
+        let is_selected = |index: u32| instance.is_none_or(|selected| selected == index);
+        if let Some(index) = instance.filter(|_| !job.instances.keys().any(|key| is_selected(key.index))) {
+            return Err(Error::Invalid(format!("job '{name}' has no instance {index}")));
+        }
+        let rows: Vec<_> = self.shown_rows(job, now).filter(|row| is_selected(row.index)).collect();
+        let mut reasons = Vec::from_iter(self.problem(&job.spec().role));
+        let change_error = job.header.rollout.error.as_ref().or(job.header.rollback_cause.as_ref());
+        reasons.extend(change_error.map(|error| format!("the last change failed: {error}")));
+        reasons.extend(describe(&group_problems(&rows)));
+        if reasons.is_empty() && instance.is_none() {
+            reasons.extend(self.broken_job(job, now).map(|broken| broken.reason));
+        }
+        let events = self.events(job, &is_selected);
+        let of_events = || {
+            let failed_task = job.header.rollout.failed_task.as_ref().map(|task| &task.task_id);
+            let is_relevant = |event: &&InstanceEvent| {
+                let is_its_row = |row: &InstanceStatus| (row.run, row.index) == (event.run, event.instance);
+                Some(&event.task_id) == failed_task
+                    || rows.iter().any(|row| is_its_row(row) && problem_of(row).is_some())
+            };
+            let is_failure =
+                |event: &&InstanceEvent| matches!(event.kind, EventKind::Failed | EventKind::Unhealthy);
+            events.iter().filter(is_failure).filter(is_relevant).find_map(|event| event.output.clone())
+        };
+        let of_rows =
+            || rows.iter().filter(|row| problem_of(row).is_some()).find_map(|row| self.output_of(row));
+        let output = if reasons.is_empty() { None } else { of_events().or_else(of_rows) };
+        Ok(Explanation { summary: self.summary(job), reasons, events, output })
+    }
+
+    fn events(&self, job: &Job, is_selected: &dyn Fn(u32) -> bool) -> Vec<InstanceEvent> {
+        let mut all: Vec<(Key, usize, &StoredEvent)> = Vec::new();
+        for (key, instance) in job.instances.iter().filter(|(key, _)| is_selected(key.index)) {
+            all.extend(instance.events.iter().enumerate().map(|(position, event)| (*key, position, event)));
+        }
+        all.sort_unstable_by_key(|(key, position, event)| (Reverse(event.time), *key, Reverse(*position)));
+        let render = |(key, _, event): (Key, usize, &StoredEvent)| InstanceEvent {
+            time: event.time,
+            instance: key.index,
+            run: key.run,
+            task_id: event.task.to_string(),
+            kind: event.kind,
+            message: event.message.to_string(),
+            output: event.sandbox.as_ref().and_then(|sandbox| self.locate(&event.task, sandbox)),
+        };
+        all.into_iter().take(LISTED_EVENTS_MAX).map(render).collect()
+    }
+
+    /// Serves the instances whose events an older server has dropped, and tasks that have yet to become healthy.
+    fn output_of(&self, row: &InstanceStatus) -> Option<OutputLocation> {
+        if let Some((task, agent)) = row.task_id.as_ref().zip(row.agent_id.clone()) {
+            return self.locate(task, &StoredSandbox { agent, is_group: row.is_group, member: None });
+        }
+        let sandbox = StoredSandbox {
+            agent: row.previous_agent_id.clone().filter(|_| row.failures > 0)?,
+            is_group: row.previous_is_group,
+            member: row.previous_failed_container.clone(),
+        };
+        self.locate(row.previous_task_id.as_ref()?, &sandbox)
+    }
+
+    fn locate(&self, task: &str, sandbox: &StoredSandbox) -> Option<OutputLocation> {
+        let framework = self.state.identity.framework_id.as_ref()?;
+        let nested = match &sandbox.member {
+            Some(member) => format!("/tasks/{task}.{member}"),
+            None if sandbox.is_group => format!("/tasks/{task}"),
+            None => String::new(),
+        };
+        Some(OutputLocation {
+            task_id: task.to_owned(),
+            container: sandbox.member.clone(),
+            agent_id: sandbox.agent.clone(),
+            directory: format!("/framework/{framework}/executor/{task}/latest{nested}"),
+        })
+    }
+}
+
+/// An instance that keeps crashing has a problem also while its next task runs.
+fn problem_of(row: &InstanceStatus) -> Option<String> {
+    let is_crashing = row.failures > 0 && row.state != InstanceState::Stopped;
+    let crash = || Some(format!("restarted after {}", row.previous_exit.as_ref().filter(|_| is_crashing)?));
+    row.problem.clone().or_else(crash)
+}
+
+/// Returns the different problems with their instances.
+fn group_problems(rows: &[InstanceStatus]) -> Vec<(String, Vec<u32>)> {
+    let mut groups: Vec<(String, Vec<u32>)> = Vec::new();
+    for (problem, index) in rows.iter().filter_map(|row| Some((problem_of(row)?, row.index))) {
+        let has_room = groups.len() < REASONS_MAX;
+        match groups.iter_mut().find(|(known, _)| *known == problem) {
+            Some((_, instances)) if instances.last() == Some(&index) => {}
+            Some((_, instances)) => instances.push(index),
+            None if has_room => groups.push((problem, vec![index])),
+            None => {}
+        }
+    }
+    groups
+}
+
+fn describe(groups: &[(String, Vec<u32>)]) -> Vec<String> {
+    let line = |(problem, instances): &(String, Vec<u32>)| match instances.as_slice() {
+        [first, others @ ..] if !others.is_empty() => {
+            format!("instance {first} and {} more: {problem}", others.len())
+        }
+        [first, ..] => format!("instance {first}: {problem}"),
+        [] => problem.clone(),
+    };
+    groups.iter().map(line).collect()
+}
