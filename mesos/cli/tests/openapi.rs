@@ -13,13 +13,16 @@ const REFERENCE: &str = "#/components/schemas/";
 
 /// The starts of the paths that are left out: call APIs with `.proto` files, the web UI, routes between daemons, and
 /// debugging aids.
-const UNDESCRIBED: [&str; 13] = [
+const UNDESCRIBED: [&str; 17] = [
     "/__processes__",
     "/agents",
     "/api/",
     "/dns-sources",
     "/help",
+    "/job-actions",
+    "/job-reads",
     "/jobs/static",
+    "/login",
     "/logging/",
     "/profiler/",
     "/registrar",
@@ -27,6 +30,7 @@ const UNDESCRIBED: [&str; 13] = [
     "/security/",
     "/static",
     "/log-replica",
+    "/viewer",
 ];
 
 fn schemas() -> Map<String, Value> {
@@ -142,8 +146,10 @@ fn document(address: &str, title: &str, port: u16, main: &str) -> Value {
 
 #[test]
 fn files_match_the_route_tables_and_real_responses() {
-    let cluster = Cluster::separate(1, &[], &["--local_volumes"]);
-    let (shell, port) = (Shell::of(&cluster), mesos_testing::free_port());
+    let port = mesos_testing::free_port();
+    let cluster =
+        Cluster::separate(1, &[&format!("--job_server_addresses=127.0.0.1:{port}")], &["--local_volumes"]);
+    let shell = Shell::of(&cluster);
     let _server = serve(&shell, port, "");
     let jobs = format!("127.0.0.1:{port}");
     let mut arguments = Vec::new();

@@ -28,7 +28,8 @@ pub(crate) fn realms(Flags { access, .. }: &Flags) -> Vec<RealmConfig<'_>> {
         flag,
         authenticators: &access.http_authenticators,
         needs: "credentials",
-        roles: &[Role::Operator],
+        // A master relays the requests of its web UI.
+        roles: &[Role::Operator, Role::Master],
     };
     let read = access.authenticate_http_readonly.then(|| config(READONLY, "authenticate_http_readonly"));
     let write = access.authenticate_http_readwrite.then(|| config(READWRITE, "authenticate_http_readwrite"));

@@ -3,8 +3,12 @@
 pub(crate) mod changes;
 pub(crate) mod connectivity;
 pub(crate) mod drain_verdict;
+pub(crate) mod job_proxy;
 pub(crate) mod job_servers;
+pub(crate) mod login;
+pub(crate) mod memory;
 pub(crate) mod roles;
+pub(crate) mod viewer;
 
 pub(crate) use job_servers::principals as job_server_principals;
 use std::sync::Arc;

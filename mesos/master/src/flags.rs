@@ -15,6 +15,14 @@ use mesos_daemon::flags::{AccessFlags, LoggingFlags, NetworkFlags};
 use mesos_modules::ListedFlags;
 use stout::flags::{at_least, within};
 
+#[expect(clippy::ptr_arg, reason = "a check gets the type of its flag")]
+fn socket_addresses(list: &Vec<String>) -> Result<(), String> {
+    match list.iter().find(|text| text.parse::<std::net::SocketAddr>().is_err()) {
+        Some(text) => Err(format!("expected IP:PORT, but got '{}'", text.escape_debug())),
+        None => Ok(()),
+    }
+}
+
 stout::flags! {
     /// The master's configuration.
     pub struct Flags {
@@ -202,9 +210,17 @@ stout::flags! {
             /// Allow frameworks to run as root.
             root_submissions: bool = true,
 
-            /// Comma-separated principals of the job servers that the web UI links to. With --profile=secure, it
-            /// defaults to those that were created with --job-server.
+            /// Comma-separated principals of the job servers that the web UI shows and agents follow. With
+            /// --profile=secure, it defaults to those that were created with --job-server.
             job_server_principals: Option<String>,
+
+            /// Comma-separated addresses (IP:PORT) of job servers that the web UI shows, and passes credentials to.
+            /// Without it, a master without HTTP authentication shows the one on port 5052 of its own host.
+            #[flag(check(socket_addresses))]
+            job_server_addresses: Vec<String>,
+
+            /// Scopes that the web UI's login requests from the provider in --oidc_issuer, separated by spaces.
+            oidc_login_scope: String = String::from("openid profile email"),
 
             /// Maximum number of completed frameworks to keep in memory.
             max_completed_frameworks: usize = 50,

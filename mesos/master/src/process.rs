@@ -114,7 +114,7 @@ impl Process for MasterProcess {
         // Contend first, so that a standalone master is the leader before the first request arrives.
         self.contend(cx);
         crate::v0::install(cx);
-        crate::routes::install(cx);
+        crate::routes::install(cx, self.identity.flags.access.oidc_issuer.is_some());
         self.watch_unreachable_senders(cx);
         self.start_allocator(cx);
         self.decoders = Decoders::start(cx.node());

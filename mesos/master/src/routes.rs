@@ -11,7 +11,7 @@ use mesos_daemon::requests;
 use mesos_daemon::security::secrets::RESOLVE_ROUTE;
 
 use crate::access::{READONLY, READWRITE, SCHEDULER};
-use crate::endpoints::{changes, connectivity, drain_verdict, job_servers};
+use crate::endpoints::{changes, connectivity, drain_verdict, job_proxy, job_servers, login, memory, viewer};
 use crate::extension::{explanation, secrets};
 use crate::gate::Rejection;
 use crate::process::MasterProcess;
@@ -19,20 +19,12 @@ use crate::{endpoints, extension, operator_api, scheduler_api, webui};
 
 /// No realm: the route does not require authentication.
 const OPEN: &str = "";
+/// A realm that never has an authenticator, so its routes stay public under the secure profile.
+const BEFORE_LOGIN: &str = "mesos-master-public";
 
 /// Installs all routes. Handlers occupy the master actor only long enough to submit a call or take a view.
-pub(crate) fn install(cx: &mut Context<MasterProcess>) {
-    add(cx, OPEN, &[""], UNDESCRIBED, "Serves the web UI.", webui::index);
-    add(cx, OPEN, &["static"], UNDESCRIBED, "Serves the static assets of the web UI.", webui::asset);
-    add(
-        cx,
-        READONLY,
-        &["agents"],
-        UNDESCRIBED,
-        "Proxies GET requests for agents/AGENT/... to the agent with ID AGENT, for example .../state and \
-         .../files/read.",
-        webui::proxy,
-    );
+pub(crate) fn install(cx: &mut Context<MasterProcess>, has_web_login: bool) {
+    install_web_ui(cx, has_web_login);
     add(
         cx,
         READWRITE,
@@ -66,22 +58,6 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         secrets::call,
     );
     add(cx, OPEN, &[RESOLVE_ROUTE], UNDESCRIBED, "Gives an agent a task's secret (POST).", secrets::resolve);
-    add(
-        cx,
-        READONLY,
-        &["job-servers"],
-        &[get_json("JobServers")],
-        "Returns the job servers as JSON.",
-        job_servers::list,
-    );
-    add(
-        cx,
-        READONLY,
-        &["drain-verdict"],
-        &[get_json("DrainVerdicts").required_query(&["agent"])],
-        "Returns the services that a drain of an agent would interrupt, according to the job servers.",
-        drain_verdict::endpoint,
-    );
     add(
         cx,
         OPEN,
@@ -181,7 +157,6 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         endpoints::flags,
     );
     add(cx, OPEN, &["health"], &[GET], "Returns 200 OK if the master is healthy.", endpoints::health);
-    add(cx, OPEN, &["redirect"], &[GET.status(307)], "Redirects to the leading master.", endpoints::redirect);
     add(
         cx,
         OPEN,
@@ -199,6 +174,64 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         connectivity::failures,
     );
     install_changes(cx);
+}
+
+fn install_web_ui(cx: &mut Context<MasterProcess>, has_web_login: bool) {
+    let pages = if has_web_login { BEFORE_LOGIN } else { OPEN };
+    add(cx, pages, &[""], UNDESCRIBED, "Serves the web UI.", webui::index);
+    add(cx, pages, &["static"], UNDESCRIBED, "Serves the static assets of the web UI.", webui::asset);
+    add(
+        cx,
+        READONLY,
+        &["agents"],
+        UNDESCRIBED,
+        "Proxies GET requests for agents/AGENT/... to the agent with ID AGENT, for example .../state and \
+         .../files/read.",
+        webui::proxy,
+    );
+    add(
+        cx,
+        pages,
+        &["redirect"],
+        &[GET.status(307)],
+        "Redirects to the leading master.",
+        endpoints::redirect,
+    );
+    let help =
+        "Names the OIDC provider of the web UI (GET), or exchanges a code or refresh token with it (POST).";
+    add(cx, pages, &["login"], UNDESCRIBED, help, login::endpoint);
+    let help = "Returns the client's principal, and what the web UI may show it.";
+    add(cx, READONLY, &["viewer"], UNDESCRIBED, help, viewer::endpoint);
+    let help = "Relays the web UI's GET requests for job-reads/ADDRESS/... to a trusted job server.";
+    add(cx, READONLY, &["job-reads"], UNDESCRIBED, help, job_proxy::read);
+    let help =
+        "Relays the web UI's POST requests for job-actions/ADDRESS/JOB/ACTION to a trusted job server.";
+    add(cx, READWRITE, &["job-actions"], UNDESCRIBED, help, job_proxy::act);
+    add(
+        cx,
+        READONLY,
+        &["memory-usage"],
+        &[get_json("MemoryUsage").required_query(&["framework_id"]).query(&["prefix"])],
+        "Returns the memory that the executors of a framework use, as JSON. Query parameters: framework_id, and \
+         prefix, of the task IDs.",
+        memory::endpoint,
+    );
+    add(
+        cx,
+        READONLY,
+        &["job-servers"],
+        &[get_json("JobServers")],
+        "Returns the job servers as JSON.",
+        job_servers::list,
+    );
+    add(
+        cx,
+        READONLY,
+        &["drain-verdict"],
+        &[get_json("DrainVerdicts").required_query(&["agent"])],
+        "Returns the services that a drain of an agent would interrupt, according to the job servers.",
+        drain_verdict::endpoint,
+    );
 }
 
 fn install_changes(cx: &mut Context<MasterProcess>) {

@@ -8,6 +8,7 @@ use libprocess::http::{
     Body, Client, ClientResponse, HeaderMap, Method, Request, Response, StatusCode, Writer, header, pipe,
 };
 use libprocess::{Node, Pid};
+use mesos_access::Subject;
 use mesos_daemon::requests::encode;
 use mesos_daemon::webui;
 use stout::error::chain;
@@ -27,7 +28,7 @@ pub(crate) async fn asset(_master: Pid<MasterProcess>, request: Request) -> Resu
 }
 
 /// Returns the path without the optional `/master` prefix.
-fn within_master(request: &Request) -> &str {
+pub(crate) fn within_master(request: &Request) -> &str {
     if request.process == MASTER_ID { &request.rest } else { &request.path }
 }
 
@@ -89,15 +90,36 @@ pub(crate) fn agent_url(node: &Node, pid: &str) -> String {
     format!("{}://{address}/{}", agent_scheme(node), encode(id))
 }
 
-/// Returns the headers that identify the client to an agent. Under the secure profile, the master's certificate
-/// vouches for the principal, so the agent never sees a password.
+/// Returns the headers that identify the client to an agent or a job server. Under the secure profile, the master's certificate
+/// vouches for the principal, so neither sees a password.
 pub(crate) fn identity_headers(request: &Request, is_secure: bool) -> HeaderMap {
-    let principal =
-        request.principal.as_ref().filter(|_| is_secure).and_then(|it| it.value.as_ref()?.parse().ok());
-    let delegated = principal.map(|name| (header::HeaderName::from_static(mesos_auth::ON_BEHALF_OF), name));
-    let credentials =
-        request.headers.get(header::AUTHORIZATION).map(|value| (header::AUTHORIZATION, value.clone()));
-    delegated.or(credentials).into_iter().collect()
+    if is_secure && request.principal.is_some() {
+        return delegation_headers(request);
+    }
+    let credentials = request.headers.get(header::AUTHORIZATION);
+    credentials.map(|value| (header::AUTHORIZATION, value.clone())).into_iter().collect()
+}
+
+/// Returns the headers with which the master vouches for the client's principal and groups.
+fn delegation_headers(request: &Request) -> HeaderMap {
+    let Some(principal) = &request.principal else { return HeaderMap::new() };
+    let groups = principal.claims.get(Subject::GROUPS).map(|lines| lines.replace('\n', "\t"));
+    let values =
+        [(mesos_auth::ON_BEHALF_OF, principal.value.clone()), (mesos_auth::ON_BEHALF_OF_GROUPS, groups)];
+    let headers = values.into_iter().filter_map(|(name, value)| {
+        Some((
+            header::HeaderName::from_static(name),
+            header::HeaderValue::from_bytes(value?.as_bytes()).ok()?,
+        ))
+    });
+    headers.collect()
+}
+
+/// Prevents a relayed response from being treated as one of the master's own pages.
+pub(crate) fn as_foreign_content(response: Response) -> Response {
+    response
+        .with_header(header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'")
+        .with_header(header::X_CONTENT_TYPE_OPTIONS, "nosniff")
 }
 
 /// Returns the URL of an agent endpoint. File and metrics endpoints belong to the node rather than to the
@@ -147,10 +169,7 @@ async fn fetch(node: &Node, client: &Client, url: &str, headers: HeaderMap) -> R
     node.run(async move {
         select(pin!(gone), pin!(forward_body(upstream, writer))).await;
     });
-    // Prevent the response from being treated as one of the master's own pages.
-    Ok(response
-        .with_header(header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'")
-        .with_header(header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
+    Ok(as_foreign_content(response))
 }
 
 /// Forwards a response body with backpressure.

@@ -87,6 +87,8 @@ def use_jobs(jobs):
     jobs.call("get", "/jobs/v1/jobs/{name}/runs/{run}", name="once", run=1)
     jobs.call("post", "/jobs/v1/jobs/{name}/{action}", {"count": 1}, name="web", action="scale")
     jobs.call("get", "/jobs/v1/history/{name}", name="web")
+    jobs.call("get", "/jobs/v1/definitions/{name}", name="web", version=1)
+    jobs.call("get", "/jobs/v1/explain/{name}", name="web", instance=0)
     jobs.call("post", "/jobs/v1/backup")
     jobs.call("post", "/jobs/v1/stop-waiting")
     return jobs.call("get", "/jobs/v1/jobs/{name}", name="web")
@@ -121,7 +123,8 @@ def use_master(master, agent, agent_id):
     master.call("post", "/quota", {"role": "db", "guarantee": [disk]})
     master.call("put", "/weights", [{"role": "db", "weight": 2}])
     master.call("get", "/roles/explain", role="db")
-    assert master.call("get", "/drain-verdict", agent=agent_id)["unchecked"] == []
+    verdict = master.call("get", "/drain-verdict", agent=agent_id)
+    assert verdict["unchecked"] == [] and verdict["effects"], verdict
     disk["reservations"] = [{"type": "DYNAMIC", "role": "other"}]
     volume = {**disk, "disk": {"persistence": {"id": "v"}, "volume": {"container_path": "v", "mode": "RW"}}}
     for path, field, resource in [
@@ -146,6 +149,7 @@ def main():
     master, agent, jobs = daemons = [Daemon(*sys.argv[index : index + 2]) for index in (1, 3, 5)]
     job = use_jobs(jobs)
     use_agent(agent, job)
+    assert master.call("get", "/memory-usage", framework_id=job["framework_id"], prefix="web.")["executors"]
     use_master(master, agent, job["instances"][0]["agent_id"])
     for daemon in (master, agent):
         daemon.call("post", "/log-levels", module="mesos_agent", level="default")

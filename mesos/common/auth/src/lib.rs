@@ -44,7 +44,7 @@ pub use credentials::{Credential, Credentials, CredentialsError};
 pub use jwt::JwtAuthenticator;
 pub use local::LocalAuthorizer;
 pub use masters_key::MastersKey;
-pub use members::{MemberAuthenticator, ON_BEHALF_OF};
+pub use members::{MemberAuthenticator, ON_BEHALF_OF, ON_BEHALF_OF_GROUPS};
 pub use peers::{DIALBACK_PATH, PeerPolicy};
 pub use policy::{Ancestor, InstallError, Policy, SignedPolicy};
 pub use reloading::Reloading;

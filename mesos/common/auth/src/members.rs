@@ -7,11 +7,22 @@ use libprocess::Failure;
 use libprocess::http::{
     Authentication, Authenticator, Method, Principal, Request, Validity, basic_credentials,
 };
+use mesos_access::Subject;
 
 use crate::{Credentials, Reloading, Role};
 
-/// The header in which a master names the operator whose request it proxies to an agent.
+/// The header in which a master names the operator whose request it proxies.
 pub const ON_BEHALF_OF: &str = "mesos-on-behalf-of";
+/// The header with that operator's groups, separated by tabs.
+pub const ON_BEHALF_OF_GROUPS: &str = "mesos-on-behalf-of-groups";
+
+/// The only paths at which a master may change anything for an operator.
+const JOB_ACTIONS: &str = "/jobs/v1/jobs/";
+
+/// Returns a header that may have any UTF-8.
+fn text_of<'a>(request: &'a Request, header: &str) -> Option<&'a str> {
+    str::from_utf8(request.headers.get(header)?.as_bytes()).ok()
+}
 
 /// Authenticates the members that have certain roles.
 #[derive(Debug)]
@@ -41,7 +52,8 @@ impl MemberAuthenticator {
         }
         let (role, principal) = match certified? {
             (Role::Master, _) => {
-                (Role::Master, request.header(ON_BEHALF_OF).filter(|_| request.method == Method::GET)?)
+                let may_delegate = request.method == Method::GET || request.path.starts_with(JOB_ACTIONS);
+                (Role::Master, text_of(request, ON_BEHALF_OF).filter(|_| may_delegate)?)
             }
             other => other,
         };
@@ -59,6 +71,12 @@ impl Authenticator for MemberAuthenticator {
             None => Authentication::unauthorized(format!("Basic realm=\"{}\"", self.realm)),
             Some((Some(role), _)) if !self.roles.contains(&role) => {
                 Authentication::Forbidden(format!("The role '{role}' may not use this endpoint"))
+            }
+            Some((Some(Role::Master), name)) => {
+                let mut principal = Principal::new(name);
+                let groups = text_of(request, ON_BEHALF_OF_GROUPS).map(|list| list.replace('\t', "\n"));
+                principal.claims.extend(groups.map(|groups| (Subject::GROUPS.to_owned(), groups)));
+                Authentication::Authenticated(principal)
             }
             Some((_, principal)) => Authentication::Authenticated(Principal::new(principal)),
         };

@@ -4,33 +4,25 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use libprocess::Pid;
-use libprocess::http::{Client, HeaderMap, Method, Request, Response, StatusCode};
+use libprocess::http::{Client, Method, Request, Response, StatusCode};
 use mesos_daemon::requests::encode;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
 
-use super::job_servers::{is_job_server, principals};
+use super::job_servers::{Server, is_job_server, trusted};
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
-use crate::webui::identity_headers;
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 const RESPONSE_BYTES_MAX: usize = 1 << 20;
 
 #[derive(Deserialize)]
 struct Verdict {
-    interruptions: Vec<Interruption>,
+    interruptions: Vec<Value>,
+    effects: Vec<Map<String, Value>>,
 }
 
-#[derive(Serialize, Deserialize)]
-struct Interruption {
-    job: String,
-    message: String,
-    breaks_min_healthy: bool,
-    is_pinned: bool,
-}
-
-/// Asks those that have a task on the agent. A server that is not verified gets no credentials.
+/// Asks the trusted servers that have a task on the agent. The others are listed as unchecked.
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
@@ -40,38 +32,39 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let agent =
         agent.ok_or_else(|| Response::not_found().with_text(format!("No agent '{id}' is registered")))?;
     let visibility = gate::visibility(&master, &request).await?;
-    let known = principals(&view.identity);
     let users = agent.tasks.keys().filter_map(|framework| view.snapshot.framework(framework));
-    let servers: Vec<_> = users
-        .map(|it| &it.info)
-        .filter(|info| is_job_server(info, known.as_deref()) && visibility.framework(info))
-        .collect();
-    let headers = match known {
-        Some(_) => identity_headers(&request, view.identity.flags.access.is_secure()),
-        None => HeaderMap::new(),
-    };
+    let users: Vec<_> =
+        users.filter(|it| is_job_server(&it.info, None) && visibility.framework(&it.info)).collect();
+    let servers = trusted(master.node(), &view, &visibility);
     let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
     let clock = master.node().clock();
-    let asked = servers
-        .iter()
-        .map(|info| clock.timeout(RESPONSE_TIMEOUT, ask(&client, info.webui_url(), id, headers.clone())));
+    let asked = users.iter().map(|framework| async {
+        let server = servers.iter().find(|server| server.framework == framework.id)?;
+        let verdict = clock.timeout(RESPONSE_TIMEOUT, ask(&client, server, id, &request)).await??;
+        Some((server.address, verdict))
+    });
     let verdicts = join_all(asked).await;
     let mut interruptions = Vec::new();
+    let mut effects = Vec::new();
     let mut unchecked = Vec::new();
-    for (server, verdict) in servers.iter().zip(verdicts) {
-        match verdict.flatten() {
-            Some(verdict) => interruptions.extend(verdict.interruptions),
-            None => unchecked.push(&server.name),
+    for (framework, verdict) in users.iter().zip(verdicts) {
+        let Some((address, verdict)) = verdict else {
+            unchecked.push(&framework.info.name);
+            continue;
+        };
+        interruptions.extend(verdict.interruptions);
+        for mut effect in verdict.effects {
+            effect.insert("server".to_owned(), address.to_string().into());
+            effects.push(effect);
         }
     }
-    Ok(Response::json(json!({ "interruptions": interruptions, "unchecked": unchecked }).to_string()))
+    let body = json!({ "interruptions": interruptions, "effects": effects, "unchecked": unchecked });
+    Ok(Response::json(body.to_string()))
 }
 
-async fn ask(client: &Client, page: &str, agent: &str, headers: HeaderMap) -> Option<Verdict> {
-    let (scheme, rest) = page.split_once("://")?;
-    let authority = rest.split(['/', '?', '#']).next()?;
-    let url = format!("{scheme}://{authority}/jobs/v1/drain?agents={}", encode(agent));
-    let response = client.request(Method::GET, &url, headers, "").await.ok()?;
+async fn ask(client: &Client, server: &Server, agent: &str, request: &Request) -> Option<Verdict> {
+    let url = server.url(&format!("/jobs/v1/drain?agents={}", encode(agent)));
+    let response = client.request(Method::GET, &url, server.credentials(request), "").await.ok()?;
     if response.status != StatusCode::OK {
         return None;
     }

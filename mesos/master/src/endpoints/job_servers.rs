@@ -1,17 +1,100 @@
-//! `/job-servers` and `/dns-sources`: the job servers that the web UI links to, and that agents follow.
+//! `/job-servers` and `/dns-sources`: the job servers that the web UI shows, and that agents follow.
 
-use libprocess::Pid;
-use libprocess::http::{Request, Response};
-use mesos_api::v1::FrameworkInfo;
+use std::net::SocketAddr;
+
+use libprocess::http::{HeaderMap, Request, Response};
+use libprocess::{Node, Pid};
+use mesos_api::v1::{FrameworkId, FrameworkInfo};
 use mesos_discovery::{Source, Sources};
 use serde_json::json;
 
+use crate::authorization::Visibility;
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
-use crate::view::Identity;
+use crate::view::{Identity, View};
+use crate::webui::identity_headers;
 
 /// The label of a job server's framework. Any framework can have it.
 const LABEL: &str = "mesos.jobs";
+
+/// The port of a job server on the master's host, at which the CLI looks for it too.
+const DEFAULT_PORT: u16 = 5052;
+
+/// Why the master relays requests to a job server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Trust {
+    /// The operator has named its address or its authenticated principal. It gets the user's credentials.
+    Verified,
+    /// It is at the default address of a master that checks no credentials. It gets none.
+    Presumed,
+}
+
+/// A job server whose responses the web UI shows.
+pub(super) struct Server {
+    pub(super) framework: FrameworkId,
+    pub(super) address: SocketAddr,
+    pub(super) trust: Trust,
+    scheme: &'static str,
+    is_secure: bool,
+}
+
+impl Server {
+    pub(super) fn url(&self, target: &str) -> String {
+        format!("{}://{}{target}", self.scheme, self.address)
+    }
+
+    /// Returns the headers that identify the client of `request`.
+    pub(super) fn credentials(&self, request: &Request) -> HeaderMap {
+        match self.trust {
+            Trust::Presumed => HeaderMap::new(),
+            Trust::Verified => identity_headers(request, self.is_secure),
+        }
+    }
+}
+
+/// Returns the visible job servers that are more than a claim, one for each address. Connected ones come first.
+pub(super) fn trusted(node: &Node, view: &View, visibility: &Visibility) -> Vec<Server> {
+    let mut claimants: Vec<_> =
+        view.snapshot.frameworks.values().filter(|it| is_job_server(&it.info, None)).collect();
+    claimants.sort_by_key(|framework| (!framework.is_connected(), &framework.id));
+    let mut servers: Vec<Server> = Vec::new();
+    for framework in claimants.into_iter().filter(|it| visibility.framework(&it.info)) {
+        let Some((scheme, address)) = origin(framework.info.webui_url()) else { continue };
+        let Some(trust) = trust(&framework.info, address, node.address(), &view.identity) else { continue };
+        // A claim must not make the master send credentials in plain text.
+        let scheme =
+            if node.tls().is_some_and(|tls| !tls.settings().support_downgrade) { "https" } else { scheme };
+        if servers.iter().all(|server| server.address != address) {
+            let is_secure = view.identity.flags.access.is_secure();
+            servers.push(Server { framework: framework.id.clone(), address, trust, scheme, is_secure });
+        }
+    }
+    servers
+}
+
+fn origin(url: &str) -> Option<(&'static str, SocketAddr)> {
+    let (scheme, rest) = url.split_once("://")?;
+    let scheme = ["http", "https"].into_iter().find(|known| *known == scheme)?;
+    Some((scheme, rest.split('/').next()?.parse().ok()?))
+}
+
+fn trust(info: &FrameworkInfo, address: SocketAddr, own: SocketAddr, identity: &Identity) -> Option<Trust> {
+    let flags = &identity.flags;
+    let known = principals(identity);
+    if !is_job_server(info, known.as_deref()) {
+        return None;
+    }
+    let has_proven_principal =
+        known.is_some() && flags.authenticate_frameworks && flags.authenticate_http_frameworks;
+    let is_listed = flags.job_server_addresses.iter().any(|listed| listed.parse() == Ok(address));
+    if has_proven_principal || is_listed || address == own {
+        return Some(Trust::Verified);
+    }
+    let is_default =
+        address.port() == DEFAULT_PORT && (address.ip() == own.ip() || address.ip().is_loopback());
+    let is_open = !flags.access.authenticate_http_readonly && !flags.access.authenticate_http_readwrite;
+    (is_default && is_open && flags.job_server_addresses.is_empty()).then_some(Trust::Presumed)
+}
 
 /// Lists the frameworks of the known job servers. If none are known, all that claim to be one are unverified.
 pub(crate) async fn list(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
@@ -19,11 +102,22 @@ pub(crate) async fn list(master: Pid<MasterProcess>, request: Request) -> Result
     gate::require_get(&request)?;
     let visibility = gate::visibility(&master, &request).await?;
     let known = principals(&view.identity);
-    let frameworks = view.snapshot.frameworks.values().map(|framework| &framework.info);
+    let trusted = trusted(master.node(), &view, &visibility);
+    let frameworks = view.snapshot.frameworks.values();
     let servers =
-        frameworks.filter(|info| is_job_server(info, known.as_deref()) && visibility.framework(info));
-    let servers = servers.map(|info| {
-        json!({ "name": info.name, "principal": info.principal, "url": info.webui_url, "verified": known.is_some() })
+        frameworks.filter(|it| is_job_server(&it.info, known.as_deref()) && visibility.framework(&it.info));
+    let servers = servers.map(|framework| {
+        let info = &framework.info;
+        let server = trusted.iter().find(|server| server.framework == framework.id);
+        json!({
+            "name": info.name,
+            "principal": info.principal,
+            "url": info.webui_url,
+            "verified": known.is_some(),
+            "framework_id": framework.id.value,
+            "connected": framework.is_connected(),
+            "relayed_to": server.map(|server| server.address),
+        })
     });
     Ok(Response::json(json!({ "job_servers": Vec::from_iter(servers) }).to_string()))
 }

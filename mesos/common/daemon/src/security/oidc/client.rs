@@ -40,6 +40,8 @@ pub enum ProviderError {
 pub struct Discovery {
     issuer: String,
     pub(super) jwks_uri: String,
+    /// Where a browser logs in.
+    pub authorization_endpoint: Option<String>,
     /// Where a client gets tokens.
     pub token_endpoint: Option<String>,
     /// Where a client starts the device flow (RFC 8628).
