@@ -85,6 +85,9 @@ pub(crate) enum Command {
     /// List tasks, or kill one
     #[command(after_help = examples::TASKS)]
     Tasks(operations::Tasks),
+    /// List the jobs and agents that need attention
+    #[command(after_help = examples::PROBLEMS)]
+    Problems(Watched<job::Server>),
     /// List running tasks with their memory usage and CPU time
     #[command(after_help = examples::PS)]
     Ps(Watched<List>),
@@ -94,7 +97,7 @@ pub(crate) enum Command {
     /// Manage the fair-share weights of roles
     #[command(subcommand, after_help = examples::WEIGHTS_SET)]
     Weights(Weights),
-    /// Explain why a role is not receiving offers
+    /// Explain why a job is failing, or a role is not receiving offers
     #[command(subcommand)]
     Explain(Explain),
     /// Manage the quota guarantees and limits of roles
@@ -226,6 +229,9 @@ pub(crate) enum Explain {
     /// Show a role's quota, share, headroom and filters, and why it is not receiving offers
     #[command(after_help = examples::EXPLAIN)]
     Role(ExplainArgs),
+    /// Show what is wrong with a job, its recent events, and the end of the failed task's output
+    #[command(after_help = examples::job::EXPLAIN)]
+    Job(job::Explain),
 }
 
 #[derive(Debug, ClapArgs)]

@@ -22,6 +22,7 @@ mod maintenance;
 mod manual;
 mod module;
 mod operations;
+mod problems;
 mod ps;
 mod pull_progress;
 mod quota;
@@ -82,6 +83,8 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Tasks(Tasks { change: Some(ChangeTasks::Kill(args)), .. }) => operations::kill(args).await?,
         Command::Tasks(Tasks { list: args, .. }) => show(args.watch, || list::tasks(&args.what)).await?,
         Command::Roles(args) => show(args.watch, || list::roles(&args.what)).await?,
+        Command::Problems(args) => show(args.watch, || problems::problems(&args.what)).await?,
+        Command::Explain(Explain::Job(args)) => job::explain(&args).await?,
         Command::Ps(args) => show(args.watch, || ps::ps(&args.what)).await?,
         Command::State(args) => show(args.watch, || list::state(&args.what.master)).await?,
         Command::Events(args) => events::events(args).await?,

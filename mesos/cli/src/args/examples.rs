@@ -122,6 +122,12 @@ pub(super) const TASKS: &str = "Examples:
 
 On a terminal, IDs are shown in a short form that other commands accept. Piped output has full IDs.";
 
+pub(super) const PROBLEMS: &str = "Examples:
+  mesos problems
+  mesos problems --watch
+
+For the details of a job, run 'mesos explain job NAME'. 'mesos doctor' checks the cluster's set-up.";
+
 pub(super) const PS: &str = "Examples:
   mesos ps --master 10.0.0.1:5050
   mesos ps --watch                                     refresh until Ctrl-C
@@ -188,6 +194,7 @@ pub(super) const MAINTENANCE_STOP: &str = "Examples:
   mesos maintenance stop agent7.example";
 
 pub(super) const MAINTENANCE_DRAIN: &str = "Examples:
+  mesos maintenance drain agent7.example --dry-run              show the effect on each job
   mesos maintenance drain agent7.example --migrate --wait && ssh agent7.example reboot
   mesos maintenance drain agent7.example --grace-period 5mins   give tasks at most 5 minutes to exit
   mesos maintenance drain agent7.example --gone                 remove the agent permanently

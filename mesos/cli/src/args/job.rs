@@ -42,7 +42,19 @@ pub(crate) enum Job {
     /// List a job's versions with their times, authors, results and changes
     #[command(after_help = examples::HISTORY)]
     History(Named),
-    /// Print the output of an instance
+    /// Print a stored version as a job file
+    #[command(after_help = examples::SHOW)]
+    Show {
+        #[command(flatten)]
+        job: Named,
+        /// Number of the version. Defaults to the current one
+        #[arg(long)]
+        version: Option<u64>,
+    },
+    /// Show the memory use of each job, or of one job's tasks, against request and limit
+    #[command(after_help = examples::TOP)]
+    Top(Watched<Top>),
+    /// Print the output of an instance, or of all
     #[command(after_help = examples::LOGS)]
     Logs(Logs),
     /// Run a program in the container of an instance
@@ -193,7 +205,7 @@ pub(crate) struct Waited<A: Args> {
 
 #[derive(Debug, Args)]
 pub(crate) struct Init {
-    /// Name of the job
+    /// Name of the new job
     #[arg(default_value = "web")]
     pub(crate) name: String,
     /// Kind of job
@@ -260,6 +272,9 @@ pub(crate) struct Logs {
     /// Index of the instance
     #[arg(long, short, default_value_t = 0)]
     pub(crate) instance: u32,
+    /// Print both streams of all instances, with the task and the stream in front of each line
+    #[arg(long, short, conflicts_with_all = ["instance", "task", "stderr"])]
+    pub(crate) all: bool,
     /// Number of the run. Defaults to the latest
     #[arg(long)]
     pub(crate) run: Option<u64>,
@@ -281,6 +296,27 @@ pub(crate) struct Logs {
     /// Keep printing until Ctrl-C, or until the batch job or the given run has ended
     #[arg(long, short, conflicts_with = "json")]
     pub(crate) follow: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Explain {
+    #[command(flatten)]
+    pub(crate) job: Named,
+    /// Index of an instance. Defaults to all
+    #[arg(long, short)]
+    pub(crate) instance: Option<u32>,
+    /// Number of lines to print from the end of each stream
+    #[arg(long, short = 'n', visible_alias = "tail", default_value_t = 20)]
+    pub(crate) lines: usize,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Top {
+    /// Name of the job. Defaults to all jobs
+    #[arg(value_parser = Name::new())]
+    pub(crate) job: Option<String>,
+    #[command(flatten)]
+    pub(crate) server: Server,
 }
 
 #[derive(Debug, Args)]

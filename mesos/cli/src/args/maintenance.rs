@@ -68,6 +68,9 @@ pub(crate) struct Drain {
     /// Maximum time for --migrate. The agents then stay deactivated, and their tasks keep running
     #[arg(long, default_value = "10mins", value_name = "DURATION", value_parser = duration::parse, requires = "migrate")]
     pub(crate) migrate_timeout: Duration,
+    /// Only show the effect on each job, and fail if the drain would be refused
+    #[arg(long)]
+    pub(crate) dry_run: bool,
     /// Drain even if a service then has fewer healthy instances than its min_healthy
     #[arg(long)]
     pub(crate) force: bool,

@@ -3,6 +3,7 @@
 mod client;
 mod diff;
 mod exec;
+mod explain;
 mod file;
 mod files;
 mod history;
@@ -13,13 +14,15 @@ mod plan;
 mod rollout;
 mod run;
 mod status;
+mod top;
 
 use std::process::ExitCode;
 
 use super::show;
 use crate::args::job::Job;
 pub(super) use client::Client;
-pub(super) use migration::Affected;
+pub(super) use explain::explain;
+pub(super) use migration::{Affected, job_frameworks};
 use rollout::Action;
 
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
@@ -28,6 +31,8 @@ pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
         Job::Import(args) => import::import(&args),
         Job::Validate { paths, json } => files::validate(&paths, json),
         Job::History(args) => history::history(&args).await,
+        Job::Show { job, version } => history::show(&job, version).await,
+        Job::Top(args) => show(args.watch, || top::top(&args.what)).await,
         Job::Plan(args) => plan::plan(&args).await,
         Job::Apply(args) => rollout::apply(&args).await,
         Job::List(args) => show(args.watch, || status::list(&args.what)).await,

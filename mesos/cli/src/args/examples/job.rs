@@ -24,6 +24,22 @@ pub(crate) const HISTORY: &str = "Examples:
   mesos job history web
   mesos job history web --json";
 
+pub(crate) const SHOW: &str = "Examples:
+  mesos job show web >web.toml
+  mesos job show web --version 3
+
+Secrets are masked, and the file cannot be applied until you replace them.";
+
+pub(crate) const EXPLAIN: &str = "Examples:
+  mesos explain job web
+  mesos explain job web --instance 2 --lines 100";
+
+pub(crate) const TOP: &str = "Examples:
+  mesos job top
+  mesos job top web --watch
+
+USED is the resident memory that the agents measure. It and LIMIT include the executor, for which an agent adds 32 MB.";
+
 pub(crate) const PLAN: &str = "Examples:
   mesos job plan web.toml
 

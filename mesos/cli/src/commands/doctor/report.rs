@@ -38,19 +38,23 @@ pub(super) struct Report {
     work_dirs: Vec<String>,
     cluster: Option<Daemons>,
     is_strict: bool,
+    /// Whether the cluster is a `mesos local` that only this machine can reach.
+    is_private: bool,
 }
 
 impl Report {
     pub(super) fn new(machine: &Machine, cluster: Option<&Cluster>, is_strict: bool) -> Self {
         let mut findings = judge::machine(machine);
         findings.extend(cluster.into_iter().flat_map(judge::cluster));
+        let local = cluster.and_then(|cluster| cluster.leader.as_ref().ok()).filter(|leader| leader.is_local);
         let cluster = cluster.map(|cluster| Daemons {
             masters: cluster.with_role(Role::Master).count(),
             agents: cluster.with_role(Role::Agent).count(),
-            job_servers: cluster.with_role(Role::Framework).count(),
+            job_servers: cluster.with_role(Role::Framework).count().max(local.is_some().into()),
         });
         let work_dirs = machine.work_dirs.iter().map(|it| it.path.display().to_string()).collect();
-        Self { entries: merge(findings), work_dirs, cluster, is_strict }
+        let is_private = local.is_some_and(|leader| leader.address.ip().is_loopback());
+        Self { entries: merge(findings), work_dirs, cluster, is_strict, is_private }
     }
 
     pub(super) fn passed(&self) -> bool {
@@ -63,12 +67,20 @@ impl Report {
     }
 
     pub(super) fn text(&self) -> String {
-        let mut lines: Vec<String> = self.entries.iter().map(Entry::line).collect();
-        lines.push(self.summary());
+        let is_expected = |entry: &&Entry| self.is_private && !self.is_strict && entry.concerns_production();
+        let (expected, shown): (Vec<_>, Vec<_>) = self.entries.iter().partition(is_expected);
+        let mut lines: Vec<String> = shown.iter().map(|entry| entry.line()).collect();
+        if !expected.is_empty() {
+            lines.push(format!(
+                "'mesos local' trusts every user of this machine; --strict adds {} warnings about security and availability",
+                expected.len()
+            ));
+        }
+        lines.push(self.summary(&shown));
         lines.join("\n")
     }
 
-    fn summary(&self) -> String {
+    fn summary(&self, shown: &[&Entry]) -> String {
         let work_dirs = plain(&self.work_dirs.join(", "));
         let cluster = match &self.cluster {
             Some(Daemons { masters, agents, job_servers }) => {
@@ -76,7 +88,7 @@ impl Report {
             }
             None => "but no cluster (--master)".to_owned(),
         };
-        let count = |severity| self.entries.iter().filter(|entry| entry.severity == severity).count();
+        let count = |severity| shown.iter().filter(|entry| entry.severity == severity).count();
         format!(
             "checked this machine ({work_dirs}) {cluster}; errors: {}, unchecked: {}, warnings: {}",
             count(Severity::Error),
@@ -87,6 +99,10 @@ impl Report {
 }
 
 impl Entry {
+    fn concerns_production(&self) -> bool {
+        self.code.starts_with("security-") || self.code == "single-master"
+    }
+
     fn line(&self) -> String {
         let Self { severity, code, subjects, problem, fix } = self;
         let color = if *severity == Severity::Warning { "33;1" } else { "31;1" };

@@ -60,6 +60,14 @@ impl Client {
         decode(&self.request(Method::GET, path, "").await?)
     }
 
+    /// Like [`get`](Self::get), for a route that release 0.1.2 lacks.
+    pub(crate) async fn get_recent<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
+        self.get(path).await.map_err(|error| match error.is::<NotFound>() {
+            true => anyhow!("the job server is too old for this command; upgrade it to release 0.1.3"),
+            false => error,
+        })
+    }
+
     pub(super) async fn post<T: DeserializeOwned>(&self, path: &str, body: &str) -> Result<T> {
         decode(&self.request(Method::POST, path, body).await?)
     }

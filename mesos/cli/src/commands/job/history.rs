@@ -1,24 +1,29 @@
-//! `mesos job history`, and the preview of a rollback.
+//! `mesos job history` and `show`, and the preview of a rollback.
 
-use anyhow::{Result, bail};
+use anyhow::Result;
 use mesos_daemon::requests::encode;
 use mesos_jobs::Spec;
-use mesos_jobs::view::{History, StoredVersion, VersionResult, format_time};
+use mesos_jobs::view::{Definition, History, StoredVersion, VersionResult, format_time};
 use serde_json::json;
 
 use super::client::Client;
 use super::diff;
-use crate::api::NotFound;
 use crate::args::job::Named;
-use crate::output::{line, note, plain};
+use crate::output::{escape_for_terminal, line, note, plain, print};
 
 async fn read(client: &Client, job: &str) -> Result<History> {
-    match client.get(&format!("history/{}", encode(job))).await {
-        Err(error) if error.is::<NotFound>() => {
-            bail!("the job server has no history; upgrade it to release 0.1.3")
-        }
-        outcome => outcome,
+    client.get_recent(&format!("history/{}", encode(job))).await
+}
+
+pub(super) async fn show(args: &Named, version: Option<u64>) -> Result<()> {
+    let query = version.map(|number| format!("?version={number}")).unwrap_or_default();
+    let client = Client::new(&args.server).await?;
+    let definition: Definition =
+        client.get_recent(&format!("definitions/{}{query}", encode(&args.name))).await?;
+    if args.server.json {
+        return line(&json!(definition).to_string());
     }
+    print(&escape_for_terminal(definition.file.as_bytes()))
 }
 
 pub(super) async fn history(args: &Named) -> Result<()> {

@@ -1,5 +1,6 @@
 //! `mesos job logs`, which reads the sandbox with the operator's own permissions.
 
+mod all;
 mod follow;
 
 use anyhow::{Context, Result, bail, ensure};
@@ -13,7 +14,7 @@ use crate::args::job::Logs;
 use crate::args::{Master, SandboxArgs};
 use crate::commands::files::{last_lines_of, print_tail};
 use crate::os::Interrupts;
-use crate::output::{line, plain};
+use crate::output::{line, note, plain};
 use crate::sandbox::Sandbox;
 pub(super) use follow::{Following, follow};
 
@@ -38,6 +39,8 @@ impl Stream {
 pub(crate) enum Instances {
     One(u32),
     Below(u32),
+    /// Each line gets its origin as a prefix.
+    AllLabeled,
 }
 
 impl Instances {
@@ -45,6 +48,7 @@ impl Instances {
         match self {
             Self::One(only) => index == only,
             Self::Below(limit) => index < limit,
+            Self::AllLabeled => true,
         }
     }
 }
@@ -57,6 +61,8 @@ struct TaskRef {
     framework: Option<String>,
     /// How it ended, if that is known.
     exit: Option<String>,
+    /// The init step or sidecar that made it fail.
+    failed_member: Option<String>,
     is_group: bool,
 }
 
@@ -66,6 +72,7 @@ impl TaskRef {
             id: row.task_id.clone()?,
             agent: row.agent_id.clone(),
             exit: None,
+            failed_member: None,
             is_group: row.is_group,
             framework: status.framework_id.clone(),
         })
@@ -77,6 +84,7 @@ impl TaskRef {
             id: row.previous_task_id.clone()?,
             agent,
             exit: row.previous_exit.clone(),
+            failed_member: row.previous_failed_container.clone(),
             is_group: row.previous_is_group,
             framework: status.framework_id.clone(),
         })
@@ -118,20 +126,22 @@ pub(super) async fn logs(args: Logs) -> Result<()> {
         check_container(&status, container)?;
     }
     if args.follow && !args.previous && args.task.is_none() {
-        let instances = Instances::One(args.instance);
-        let following = Following {
-            job: &args.job,
-            run: args.run,
-            instances,
-            container,
-            streams: &[stream],
-            lines: args.lines,
+        let (instances, streams) = match args.all {
+            true => (Instances::AllLabeled, all::STREAMS),
+            false => (Instances::One(args.instance), std::slice::from_ref(&stream)),
         };
+        let following =
+            Following { job: &args.job, run: args.run, instances, container, streams, lines: args.lines };
         let mut interrupts = Interrupts::listen()?;
         return tokio::select! {
             () = interrupts.next() => Ok(()),
             result = follow(&client, following, status) => result,
         };
+    }
+    if args.all {
+        ensure!(!args.follow, "--all cannot follow terminated tasks; omit --previous or --follow");
+        let rows = rows(&client, &status, args.run, Instances::AllLabeled).await?;
+        return all::print(&args, &all::latest_tasks(&rows, &status, args.previous)?).await;
     }
     let task = select_task(&client, &args, &status).await?;
     let file = stream.file();
@@ -139,13 +149,17 @@ pub(super) async fn logs(args: Logs) -> Result<()> {
     if let Err(error) = sandbox.read(file, u64::MAX >> 1).await
         && error.is::<NotFound>()
     {
-        let ending = task.exit.as_ref().map(|exit| format!("; it ended with {exit}")).unwrap_or_default();
+        let mut ending = task.exit.as_ref().map(|exit| format!("; it ended with {exit}")).unwrap_or_default();
+        ending.extend(task.failed_member.as_ref().map(|name| format!("; see --container {name}")));
         bail!(plain(&format!(
             "task {} has no {file}: it has not started, or its sandbox is removed{ending}",
             task.id
         )));
     }
     if !args.job.server.json {
+        if stream == Stream::Stdout && !args.follow && sandbox.read(file, u64::MAX >> 1).await?.1 == 0 {
+            note("the standard output is empty; see --stderr or --all");
+        }
         return print_tail(async { Ok(sandbox) }, file, args.lines, args.follow).await;
     }
     let (start, end) = last_lines_of(&sandbox, file, args.lines).await?;
@@ -194,6 +208,7 @@ async fn select_task(client: &Client, args: &Logs, status: &Status) -> Result<Ta
             id: id.clone(),
             agent: None,
             exit: None,
+            failed_member: None,
             is_group: false,
             framework: status.framework_id.clone(),
         };

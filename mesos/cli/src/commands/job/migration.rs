@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
-use mesos_api::v1::AgentId;
 use mesos_api::v1::master::Call;
+use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{DrainVerdict, InstanceStatus, Interruption, Status};
+use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceStatus, Interruption, Status};
 use mesos_jobs::{FRAMEWORK_LABEL, Rollout};
 use serde_json::json;
 
@@ -21,6 +21,17 @@ use crate::output::{note, plain};
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The longest list of agents that is sent in a URL.
 const QUERY_BYTES_MAX: usize = 8000;
+
+/// Returns the frameworks that claim to be job servers.
+pub(crate) async fn job_frameworks(master: &Api) -> Result<BTreeSet<FrameworkId>> {
+    let frameworks =
+        master.call_master(Call::get_frameworks()).await?.get_frameworks.unwrap_or_default().frameworks;
+    let infos = frameworks.into_iter().map(|framework| framework.framework_info);
+    let has_label = |info: &FrameworkInfo| {
+        info.labels.iter().flat_map(|it| &it.labels).any(|it| it.key == FRAMEWORK_LABEL)
+    };
+    Ok(infos.filter(has_label).filter_map(|info| info.id).collect())
+}
 
 /// The jobs that have tasks on the agents of a drain.
 pub(crate) struct Affected {
@@ -37,15 +48,7 @@ impl Affected {
         login: &Master,
         agents: &[AgentId],
     ) -> Result<Option<Self>> {
-        let frameworks =
-            master.call_master(Call::get_frameworks()).await?.get_frameworks.unwrap_or_default().frameworks;
-        let infos = frameworks.into_iter().map(|framework| framework.framework_info);
-        let job_servers: BTreeSet<_> = infos
-            .filter(|info| {
-                info.labels.iter().flat_map(|it| &it.labels).any(|label| label.key == FRAMEWORK_LABEL)
-            })
-            .filter_map(|info| info.id)
-            .collect();
+        let job_servers = job_frameworks(master).await?;
         if job_servers.is_empty() {
             return Ok(None);
         }
@@ -74,6 +77,10 @@ impl Affected {
 
     fn is_drained(&self, row: &InstanceStatus) -> bool {
         row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
+    }
+
+    pub(crate) fn effects(&self) -> Vec<DrainEffect> {
+        self.jobs.iter().filter_map(|job| job.drain_effect(&self.agents)).collect()
     }
 
     /// Returns the services that killing the agents' tasks now would interrupt.

@@ -9,22 +9,28 @@ use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{DeactivateAgent, DrainAgent, ReactivateAgent};
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, DrainState, DurationInfo};
-use mesos_jobs::view::Interruption;
+use mesos_jobs::view::{DrainEffect, Interruption, Migration};
 
 use super::nanoseconds;
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
 use crate::commands::agent_name::{agents, find};
-use crate::commands::job::Affected;
+use crate::commands::job::{Affected, job_frameworks};
 use crate::commands::list;
-use crate::output::{note, plain, print};
+use crate::output::{line, note, plain, print, table};
 
 /// Interval at which `--wait` polls the master for the drain state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
+const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
+const UNPROTECTED: &str = "use --migrate to move the tasks first, or --force";
+
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     let (master, drained) = resolve(&args.what).await?;
+    if args.dry_run {
+        return preview(&master, &drained, &args).await;
+    }
     if args.migrate {
         migrate_jobs(&master, &drained, &args).await?;
     } else if !args.force {
@@ -53,10 +59,39 @@ async fn interruptions(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow
     }
 }
 
+async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
+    let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
+    tasks.retain(|task| agents.contains(&task.agent_id) && !task.state().is_terminal());
+    let of_jobs = job_frameworks(master).await?;
+    let others = tasks.iter().filter(|task| !of_jobs.contains(&task.framework_id)).count();
+    if others > 0 {
+        note(&format!(
+            "warning: the drain also kills the tasks of other frameworks: {others}; see 'mesos tasks'"
+        ));
+    }
+    let Some(affected) = affected_jobs(master, agents, args).await? else {
+        return line("no job has a task on these agents");
+    };
+    let row = |effect: DrainEffect| {
+        let outcome = match effect.migration {
+            Migration::Moves => "the tasks move first",
+            Migration::Waits => "the drain waits for the tasks",
+            Migration::Stays => "the tasks stop until the agent is reactivated",
+        };
+        let left = format!("{}/{}", effect.healthy_elsewhere, effect.count);
+        [plain(&effect.job), effect.tasks.to_string(), left, outcome.to_owned()]
+    };
+    let rows: Vec<_> = affected.effects().into_iter().map(row).collect();
+    print(table(["JOB", "TASKS", "HEALTHY ELSEWHERE", "WITH --migrate"], &rows).as_bytes())?;
+    let mut found = affected.interruptions().await?;
+    found.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
+    check(&found, if args.migrate { PINNED } else { UNPROTECTED })
+}
+
 /// Fails if killing the agents' tasks would break a limit that a job file sets.
 async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
     match interruptions(master, agents, args).await {
-        Ok(found) => check(&found, "use --migrate to move the tasks first, or --force"),
+        Ok(found) => check(&found, UNPROTECTED),
         Err(error) => {
             // An agent must be drainable while the job server is down.
             note(&format!("warning: cannot check the effect on jobs: {error:#}"));
@@ -66,7 +101,6 @@ async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow:
 }
 
 async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
-    const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
     let mut unavoidable = interruptions(master, agents, args).await?;
     unavoidable.retain(|interruption| interruption.is_pinned && !args.force);
     check(&unavoidable, PINNED)?;

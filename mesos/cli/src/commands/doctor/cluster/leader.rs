@@ -23,12 +23,14 @@ pub(crate) struct LeaderView {
     /// The address at which this command reached the leader.
     pub(super) reached_at: Address,
     /// The address that the leader advertises.
-    pub(super) address: SocketAddr,
+    pub(crate) address: SocketAddr,
     pub(crate) agents: Vec<ListedAgent>,
     /// The hostnames of the agents in the registry that have not reregistered with this leader.
     pub(crate) recovered_agents: Vec<String>,
     pub(crate) connection_failures: Fact<Vec<ConnectionFailure>>,
     pub(crate) queried_at: SystemTime,
+    /// Whether it is that of `mesos local`, which has a job server on its port.
+    pub(crate) is_local: bool,
 }
 
 /// A registered agent.
@@ -68,6 +70,7 @@ impl LeaderView {
             recovered_agents: agents.recovered_agents.into_iter().map(|info| info.hostname).collect(),
             connection_failures: connection_failures::fetch(&api).await.map_err(reason),
             queried_at: SystemTime::now(),
+            is_local: api.probe(&api.url("/jobs/health")).await == Some(libprocess::http::StatusCode::OK),
         })
     }
 }

@@ -9,6 +9,7 @@ use mesos_jobs::view::{InstanceState, InstanceStatus, Status};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
 
+use super::all::{Labeler, latest_tasks};
 use super::{Instances, Stream, TaskRef, rows};
 use crate::api::NotFound;
 use crate::args::Master;
@@ -32,7 +33,7 @@ pub(crate) struct Following<'a> {
     pub(crate) run: Option<u64>,
     pub(crate) instances: Instances,
     pub(crate) container: Option<&'a str>,
-    /// The first is printed to standard output, and any other to standard error.
+    /// The first is printed to standard output, and any other to standard error, unless the lines are labeled.
     pub(crate) streams: &'a [Stream],
     /// The number of existing lines to start with.
     pub(crate) lines: usize,
@@ -92,7 +93,7 @@ impl Tasks<'_> {
         }
         let mut reported = BTreeSet::new();
         if self.args.lines < usize::MAX {
-            self.begin(&current, &status);
+            self.begin(&current, &status)?;
         }
         loop {
             self.update(&current, &status);
@@ -120,8 +121,11 @@ impl Tasks<'_> {
     }
 
     /// Starts with the last lines of the live tasks, or else of the latest terminated one.
-    fn begin(&mut self, rows: &[InstanceStatus], status: &Status) {
-        let mut first: Vec<_> = rows.iter().filter_map(|row| TaskRef::current(row, status)).collect();
+    fn begin(&mut self, rows: &[InstanceStatus], status: &Status) -> Result<()> {
+        let mut first = match self.args.instances {
+            Instances::AllLabeled => latest_tasks(rows, status, false)?,
+            _ => rows.iter().filter_map(|row| TaskRef::current(row, status)).collect(),
+        };
         if first.is_empty() {
             first.extend(rows.iter().rev().find_map(|row| TaskRef::previous(row, status)));
         }
@@ -129,6 +133,7 @@ impl Tasks<'_> {
             self.start_reader(task, self.args.lines);
         }
         self.seen.extend(rows.iter().filter_map(|row| row.previous_task_id.clone()));
+        Ok(())
     }
 
     fn update(&mut self, rows: &[InstanceStatus], status: &Status) {
@@ -148,13 +153,16 @@ impl Tasks<'_> {
         let (sender, is_live) = watch::channel(());
         self.seen.insert(task.id.clone());
         self.live.insert(task.id.clone(), sender);
+        let is_labeled = matches!(self.args.instances, Instances::AllLabeled);
+        let failed_member = task.failed_member.as_deref().filter(|_| is_labeled);
         for (position, stream) in self.args.streams.iter().enumerate() {
             let reader = Reader {
                 master: self.args.job.server.master.clone(),
                 file: stream.file(),
-                is_diagnostic: position > 0,
+                is_diagnostic: position > 0 && !is_labeled,
+                is_labeled,
                 task: task.clone(),
-                container: self.args.container.map(str::to_owned),
+                container: self.args.container.or(failed_member).map(str::to_owned),
                 lines,
                 is_live: is_live.clone(),
                 chunks: self.chunks.clone(),
@@ -183,6 +191,7 @@ struct Reader {
     master: Master,
     file: &'static str,
     is_diagnostic: bool,
+    is_labeled: bool,
     task: TaskRef,
     container: Option<String>,
     /// The number of existing lines to start with.
@@ -211,21 +220,29 @@ impl Reader {
             std::future::pending().await
         };
         let copy = async {
+            let mut labeler = self.is_labeled.then(|| Labeler::new(&self.task.id, self.file));
             while let Some(piece) = follower.next().await? {
-                match piece {
-                    Piece::Data(data) => {
-                        let task = self.task.id.clone();
-                        self.chunks.send(Chunk { task, data, is_diagnostic: self.is_diagnostic }).await?;
-                    }
-                    Piece::Lost(loss) => note(&loss.warning(self.file)),
+                match (piece, &mut labeler) {
+                    (Piece::Data(data), Some(labeler)) => self.send(labeler.push(&data)).await?,
+                    (Piece::Data(data), None) => self.send(data).await?,
+                    (Piece::Lost(loss), _) => note(&loss.warning(self.file)),
                 }
             }
-            Ok(())
+            self.send(labeler.map(|mut labeler| labeler.flush()).unwrap_or_default()).await
         };
         tokio::select! {
             result = copy => result,
             () = report_end => Ok(()),
         }
+    }
+
+    async fn send(&self, data: Vec<u8>) -> Result<()> {
+        if !data.is_empty() {
+            self.chunks
+                .send(Chunk { task: self.task.id.clone(), data, is_diagnostic: self.is_diagnostic })
+                .await?;
+        }
+        Ok(())
     }
 
     /// Waits until the file exists, and returns the offset to start at.

@@ -1,0 +1,86 @@
+//! `mesos problems`: the jobs and agents that need attention.
+
+use anyhow::Result;
+use mesos_api::ext::v1 as ext;
+use mesos_api::ext::v1::response::list_absent_agents::agent::State;
+use mesos_api::v1::master::Call;
+use mesos_jobs::view::{BrokenJob, ServerStatus};
+use serde::Serialize;
+use serde_json::json;
+
+use super::job::{Client, job_frameworks};
+use crate::api::Api;
+use crate::args::job::Server;
+use crate::output::{plain, table};
+
+#[derive(Serialize)]
+struct Problem {
+    kind: &'static str,
+    name: String,
+    state: String,
+    reason: String,
+}
+
+impl Problem {
+    fn new(kind: &'static str, name: &str, state: &str, reason: &str) -> Self {
+        Self { kind, name: name.to_owned(), state: state.to_owned(), reason: reason.to_owned() }
+    }
+}
+
+pub(super) async fn problems(args: &Server) -> Result<Vec<u8>> {
+    let master = Api::master(&args.master).await?;
+    let mut problems = Vec::new();
+    if !args.addresses.server.is_empty() || !job_frameworks(&master).await?.is_empty() {
+        match of_jobs(args).await {
+            Ok(found) => problems = found,
+            Err(error) => problems.push(Problem::new("job server", "-", "unknown", &format!("{error:#}"))),
+        }
+    }
+    problems.extend(of_agents(&master).await?);
+    if args.json {
+        return Ok(format!("{}\n", json!(problems)).into());
+    }
+    if problems.is_empty() {
+        return Ok(b"no job or agent needs attention\n".into());
+    }
+    let row = |it: &Problem| [it.kind, &it.name, &it.state, &it.reason].map(plain);
+    Ok(table(["KIND", "NAME", "STATE", "REASON"], &Vec::from_iter(problems.iter().map(row))).into())
+}
+
+async fn of_jobs(args: &Server) -> Result<Vec<Problem>> {
+    let client = Client::new(args).await?;
+    let server: ServerStatus = client.get("server").await?;
+    let mut problems = Vec::new();
+    problems.extend(server.disconnected.map(|cause| Problem::new("job server", "-", "disconnected", &cause)));
+    problems.extend(server.waiting.map(|wait| Problem::new("job server", "-", "waiting", &wait.to_string())));
+    for BrokenJob { summary, reason } in client.get_recent::<Vec<_>>("problems").await? {
+        problems.push(Problem::new("job", &summary.name, &summary.state.to_string(), &reason));
+    }
+    Ok(problems)
+}
+
+async fn of_agents(master: &Api) -> Result<Vec<Problem>> {
+    let mut problems = Vec::new();
+    let list = ext::Call { r#type: Some(ext::call::Type::ListAbsentAgents.into()), ..ext::Call::default() };
+    for agent in master.call_extension(&list).await?.list_absent_agents.unwrap_or_default().agents {
+        let (state, reason) = match agent.state() {
+            State::Unreachable => {
+                ("unreachable", "it has stopped responding, and its tasks may still be running")
+            }
+            State::Expected => ("expected", "it has not registered with the leading master yet"),
+            _ => continue,
+        };
+        problems.push(Problem::new(
+            "agent",
+            agent.hostname.as_ref().unwrap_or(&agent.agent_id.value),
+            state,
+            reason,
+        ));
+    }
+    let agents = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents;
+    for agent in agents.iter().filter(|it| !it.active && !it.deactivated() && it.drain_info.is_none()) {
+        let reason = "it has lost its connection to the master, and gets no new tasks";
+        problems.push(Problem::new("agent", &agent.agent_info.hostname, "disconnected", reason));
+    }
+    Ok(problems)
+}
