@@ -1,6 +1,7 @@
 //! The job framework with real tasks.
 
 mod commands;
+mod console;
 mod failover;
 mod getting_started;
 mod groups;

@@ -91,6 +91,53 @@ impl Browser {
         })
     }
 
+    /// Returns the text that is visible on the page.
+    #[track_caller]
+    pub(crate) fn text(&self) -> String {
+        self.run("return document.body.innerText").as_str().unwrap_or_default().to_owned()
+    }
+
+    /// Waits until a text is visible.
+    #[track_caller]
+    pub(crate) fn shows(&self, text: &str) {
+        let began = std::time::Instant::now();
+        until(text, || {
+            let page = self.text();
+            assert!(began.elapsed() < super::TIMEOUT / 2, "the page does not show {text:?}:\n{page}");
+            page.find(text)
+        });
+    }
+
+    /// Clicks the first visible link or button whose first line is this text. An open dialog hides the others.
+    #[track_caller]
+    pub(crate) fn click(&self, text: &str) {
+        self.click_first(&format!("it.innerText.split('\\n')[0] === {}", json!(text)));
+    }
+
+    #[track_caller]
+    pub(crate) fn click_starting_with(&self, text: &str) {
+        self.click_first(&format!("it.innerText.startsWith({})", json!(text)));
+    }
+
+    #[track_caller]
+    fn click_first(&self, condition: &str) {
+        self.until(&format!(
+            "const all = (document.querySelector('dialog[open]') ?? document).querySelectorAll('a, button, summary');
+             const found = [...all].find((it) => it.checkVisibility() && {condition});
+             found?.click();
+             return found !== undefined"
+        ));
+    }
+
+    /// Sends a password with each request, as a browser does once its user has entered it.
+    pub(crate) fn send_password(&self, principal: &str, secret: &str) {
+        let value = libprocess::http::basic_authorization(principal, secret);
+        let headers = json!({ "headers": { "Authorization": value.to_str().expect("ASCII") } });
+        for (cmd, params) in [("Network.enable", json!({})), ("Network.setExtraHTTPHeaders", headers)] {
+            self.command("POST", "/goog/cdp/execute", &json!({ "cmd": cmd, "params": params }));
+        }
+    }
+
     /// Presses keys.
     #[track_caller]
     pub(crate) fn keys(&self, keys: &str) {

@@ -5,10 +5,6 @@ use crate::harness::{Browser, Cluster, Shell};
 
 const COMMAND: &str = "exec sleep 1000 # <img src=x onerror=alert(1)>";
 
-fn shows(browser: &Browser, text: &str) {
-    browser.until(&format!("return document.querySelector('main').innerText.includes({text:?})"));
-}
-
 /// Clicks a button, and confirms its dialog with a value for any field.
 fn confirm(browser: &Browser, button: &str, value: &str) {
     browser.run(&format!(
@@ -30,36 +26,36 @@ fn operator_scales_kills_restarts_rolls_back_and_stops() {
 
     browser.set_viewport(1280, 800, "light");
     browser.open(&format!("http://{master}/#/jobs"));
-    shows(&browser, "1 of 1 up to date");
+    browser.shows("1 of 1 up to date");
     browser.save_screenshot("jobs");
     follow_link();
-    shows(&browser, COMMAND);
+    browser.shows(COMMAND);
     confirm(&browser, "Scale", "2");
-    shows(&browser, "2 of 2 up to date");
+    browser.shows("2 of 2 up to date");
     browser.save_screenshot("job");
-    follow_link();
-    shows(&browser, "Timeline");
-    shows(&browser, &format!("Command\n{COMMAND}"));
+    browser.click_starting_with("web.0.");
+    browser.shows("Timeline");
+    browser.shows(&format!("Command\n{COMMAND}"));
     confirm(&browser, "Kill", "");
-    shows(&browser, "Killed");
+    browser.shows("Killed");
 
     // The server's own frame.
     let log_link = "[...document.querySelectorAll('tbody a')].find((it) => it.textContent === 'stderr')";
     browser.open(&format!("http://{master}/jobs#/jobs/web"));
     browser.until(&format!("return {log_link} !== undefined"));
     browser.run(&format!("{log_link}.click()"));
-    shows(&browser, "Started task web.");
+    browser.shows("Started task web.");
     browser.open(&format!("http://{master}/jobs#/jobs/web"));
-    shows(&browser, "web.0.3");
+    browser.shows("web.0.3");
     confirm(&browser, "Restart", "");
-    shows(&browser, "web.1.5");
+    browser.shows("web.1.5");
     write(&shell, "web", &["command = 'exec sleep 2000'", "update.healthy_for = '100ms'"]);
     shell.output("job apply web.toml");
-    shows(&browser, "exec sleep 2000");
+    browser.shows("exec sleep 2000");
     confirm(&browser, "Roll back", "1");
-    shows(&browser, COMMAND);
+    browser.shows(COMMAND);
     confirm(&browser, "Stop", "");
-    shows(&browser, "stopped");
+    browser.shows("stopped");
     assert_eq!(browser.console_errors(), [""; 0]);
 }
 
@@ -76,9 +72,9 @@ fn failed_update_its_history_and_a_lost_server_are_visible() {
     shell.output("job apply web.toml --detach");
     browser.set_viewport(1280, 1100, "dark");
     browser.open(&format!("http://{}/#/jobs/web", cluster.master()));
-    shows(&browser, "The last change failed");
-    shows(&browser, "+ command = exit 42");
-    shows(&browser, "Version 2 (current)");
+    browser.shows("the last change failed");
+    browser.shows("+ command = exit 42");
+    browser.shows("Version 2 (current)");
     browser.save_screenshot("job-history");
     browser.run(
         "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Roll back…').click()",
@@ -89,8 +85,8 @@ fn failed_update_its_history_and_a_lost_server_are_visible() {
     browser.save_screenshot("job-rollback");
     browser.run("document.querySelector('dialog').close()");
     drop(cluster);
-    shows(&browser, "The data below is outdated");
-    shows(&browser, "web.0.2");
+    browser.shows("The data below is outdated");
+    browser.shows("web.0.2");
 }
 
 #[test]
@@ -102,10 +98,12 @@ fn drain_dialog_shows_the_verdict_and_needs_force() {
     shell.output("job apply web.toml");
     let agent = super::running(&shell, "web", "agent_id").remove(0);
     browser.open(&format!("http://{}/#/agents/{agent}", cluster.master()));
-    shows(&browser, "Drain…");
+    browser.shows("Drain…");
     browser.run(
         "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Drain…').click()",
     );
+    browser.shows("web: 1 task is moved first");
+    browser.run("document.querySelector('dialog [name=migrate]').click()");
     browser.until(
         "return document.querySelector('dialog')?.innerText.includes('its min_healthy is 1') ?? false",
     );

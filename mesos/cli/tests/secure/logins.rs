@@ -15,13 +15,20 @@ use crate::harness::{TIMEOUT, finish, until};
 
 /// An OpenID Connect provider with one signing key at a time.
 #[derive(Clone)]
-struct Provider {
+pub(super) struct Provider {
     issuer: String,
+    /// The PKCE challenge of the latest login in a browser.
+    challenge: Arc<Mutex<String>>,
     key: Arc<Mutex<PKey<Private>>>,
 }
 
 fn key_id(key: &PKey<Private>) -> String {
     URL_SAFE_NO_PAD.encode(key.raw_public_key().unwrap())
+}
+
+fn field(form: &str, name: &str) -> Option<String> {
+    let value = form.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))?;
+    Some(percent_encoding::percent_decode_str(value).decode_utf8_lossy().into_owned())
 }
 
 fn read_request(stream: &TcpStream) -> String {
@@ -33,19 +40,48 @@ fn read_request(stream: &TcpStream) -> String {
 }
 
 impl Provider {
-    fn start() -> Self {
+    pub(super) fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let issuer = format!("http://{}/realm", listener.local_addr().unwrap());
-        let provider = Self { issuer, key: Arc::new(Mutex::new(PKey::generate_ed25519().unwrap())) };
+        let provider = Self {
+            issuer,
+            challenge: Arc::default(),
+            key: Arc::new(Mutex::new(PKey::generate_ed25519().unwrap())),
+        };
         let served = provider.clone();
         std::thread::spawn(move || {
             let mut grants = 0;
             for mut stream in listener.incoming().flatten() {
-                let body = served.respond(&read_request(&stream), &mut grants);
+                // A browser opens connections that it never uses.
+                let _ = stream.set_read_timeout(Some(std::time::Duration::from_secs(2)));
+                let request = read_request(&stream);
+                if let Some(location) = served.authorize(&request) {
+                    let _ = write!(
+                        stream,
+                        "HTTP/1.1 302 Found\r\nConnection: close\r\nLocation: {location}\r\n\r\n"
+                    );
+                    continue;
+                }
+                let body = served.respond(&request, &mut grants);
                 let _ = write!(stream, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{body}");
             }
         });
         provider
+    }
+
+    pub(super) fn flags(&self) -> [String; 3] {
+        [
+            format!("--oidc_issuer={}", self.issuer),
+            "--oidc_audience=mesos".into(),
+            "--oidc_groups_claim=access.groups".into(),
+        ]
+    }
+
+    /// Sends a browser back at once, with a code.
+    fn authorize(&self, request: &str) -> Option<String> {
+        let query = request.strip_prefix("GET /realm/authorize?")?.split(' ').next()?;
+        *self.challenge.lock().unwrap() = field(query, "code_challenge")?;
+        Some(format!("{}?code=c&state={}", field(query, "redirect_uri")?, field(query, "state")?))
     }
 
     /// The user confirms the device after one request for the token. Each refresh token works once.
@@ -57,7 +93,21 @@ impl Provider {
                 "jwks_uri": url("keys"),
                 "token_endpoint": url("token"),
                 "device_authorization_endpoint": url("device"),
+                "authorization_endpoint": url("authorize"),
             }),
+            // The first token has expired, so the page must refresh it.
+            "/realm/token" if request.contains("grant_type=authorization_code") => {
+                let verifier = field(request, "code_verifier").unwrap_or_default();
+                match URL_SAFE_NO_PAD.encode(openssl::sha::sha256(verifier.as_bytes()))
+                    == *self.challenge.lock().unwrap()
+                {
+                    true => json!({ "id_token": self.token("Zoë B", -600), "refresh_token": "browser" }),
+                    false => json!({ "error": "invalid_grant" }),
+                }
+            }
+            "/realm/token" if request.contains("refresh_token=browser") => {
+                json!({ "id_token": self.token("Zoë B", 600) })
+            }
             "/realm/device" => json!({
                 "device_code": "d", "user_code": "ABCD", "verification_uri": url("page"), "expires_in": 60, "interval": 1,
             }),

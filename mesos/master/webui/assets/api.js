@@ -1,7 +1,9 @@
 // The master's HTTP API, and when to ask it again.
 
-// The page is at `/` or at `/master`, maybe behind a proxy that puts something in front.
-const ROOT = location.pathname.replace(/(master\/?)?$/, '');
+import { ROOT, withToken } from './session.js';
+
+/** How long a request may take before the page says that its data is outdated. It keeps waiting. */
+const PATIENCE = 10000;
 
 /** What went wrong with a request, in a sentence. */
 export class ApiError extends Error {
@@ -20,18 +22,18 @@ const MEANINGS = {
   504: 'The upstream server timed out.',
 };
 
-async function send(path, options = {}) {
+export async function send(path, options = {}, server = 'master') {
   let response;
   try {
-    response = await fetch(ROOT + path, { credentials: 'same-origin', redirect: 'manual', ...options });
+    response = await fetch(ROOT + path, await withToken({ credentials: 'same-origin', redirect: 'manual', ...options }));
   } catch (error) {
     if (error.name === 'AbortError') throw error;
-    throw new ApiError('The master is not responding. It may have stopped, or the network may be down.', 0);
+    throw new ApiError(`The ${server} is not responding. It may have stopped, or the network may be down.`, 0);
   }
-  if (response.type === 'opaqueredirect') throw new ApiError('This master is not the leader.', 307);
+  if (response.type === 'opaqueredirect') throw new ApiError(`This ${server} is not the leader.`, 307);
   if (!response.ok) {
     const text = (await response.text().catch(() => '')).trim().slice(0, 2000);
-    const meaning = MEANINGS[response.status] ?? `The master returned status ${response.status}.`;
+    const meaning = MEANINGS[response.status] ?? `The ${server} returned status ${response.status}.`;
     throw new ApiError(text || meaning, response.status);
   }
   return response;
@@ -89,22 +91,27 @@ export async function metrics(signal) {
 export function poll(every, ask, take, fail, signal) {
   let timer;
   let asking = false;
+  let updatedAt = 0;
+  const report = (error) => fail(Object.assign(error, { updatedAt }));
   const round = async () => {
     clearTimeout(timer);
     if (asking || signal.aborted) return;
     asking = true;
     const begun = performance.now();
+    const slow = setTimeout(() => signal.aborted || report(new ApiError(`There has been no response for ${PATIENCE / 1000} seconds.`, 0)), PATIENCE);
     try {
       const told = await ask(signal);
+      updatedAt = Date.now() / 1000;
       if (!signal.aborted) take(told);
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ApiError)) console.error(error);
-      fail(error);
+      report(error);
     } finally {
+      clearTimeout(slow);
       asking = false;
     }
-    if (!document.hidden) timer = setTimeout(round, every + 5 * (performance.now() - begun));
+    if (!document.hidden) timer = setTimeout(round, every + Math.min(5 * (performance.now() - begun), PATIENCE));
   };
   const look = () => document.hidden || round();
   document.addEventListener('visibilitychange', look, { signal });

@@ -14,7 +14,8 @@ function route() {
   body.className = 'page';
   document.getElementById('main')?.replaceChildren(body);
   const name = /^#\/jobs\/([^/?]+)/.exec(location.hash)?.[1];
-  if (name) job(body, { arguments: [name], signal: leaving.signal });
+  const query = new URLSearchParams(location.hash.split('?')[1]);
+  if (name) job(body, { arguments: [name], query, signal: leaving.signal });
   else jobs(body, { signal: leaving.signal });
 }
 

@@ -2,9 +2,11 @@
 
 import { address } from './api.js';
 import { h, show } from './dom.js';
-import { count } from './format.js';
+import { count, exact } from './format.js';
+import { logOut, requireLogin } from './login.js';
 import { heading, problem } from './parts.js';
 import { pulse } from './pulse.js';
+import { hasSession } from './session.js';
 
 const PAGES = [
   [/^\/$/, () => import('./pages/overview.js')],
@@ -126,11 +128,13 @@ function drawTop(chosen = theme()) {
   const other = names[(names.indexOf(chosen) + 1) % names.length];
   const trouble = pulse.error && (pulse.error.status === 307
     ? ['This master is not the leader', h('a', { href: address('redirect') }, 'Go to the leader')]
-    : [pulse.error.message, h('button', { type: 'button', onclick: () => pulse.look() }, 'Retry')]);
+    : [pulse.error.message, pulse.error.updatedAt > 0 && ` The data on this page is outdated: it is from ${exact(pulse.error.updatedAt).slice(0, -4)}.`, h('button', { type: 'button', onclick: () => pulse.look() }, 'Retry')]);
   const health = pulse.error ? ['bad', 'disconnected'] : pulse.now.size === 0 ? ['off', 'connecting'] : leads ? ['good', 'live'] : ['warn', 'not leader'];
   show(document.getElementById('top'),
     h('a', { class: 'brand', href: '#/' }, h('img', { src: address('static/icon.svg'), alt: '', width: 26, height: 26 }), h('span', {}, 'Mesos')),
     h('span', { class: 'grow' }),
+    pulse.viewer?.principal && h('span', { class: 'principal' }, pulse.viewer.principal),
+    hasSession() && h('button', { type: 'button', class: 'plain text', onclick: () => logOut() }, 'Log out'),
     h('span', { class: `health ${health[0]}` }, h('i', { 'aria-hidden': 'true' }), health[1]),
     h('button', { type: 'button', class: 'plain', title: `Theme: ${THEMES[chosen][0]}. Switch to ${THEMES[other][0].toLowerCase()}`, 'aria-label': `Theme: ${THEMES[chosen][0]}`, onclick: () => drawTop(theme(other)) }, THEMES[chosen][1]),
     h('button', { type: 'button', class: 'plain', title: 'Keyboard shortcuts (?)', 'aria-label': 'Keyboard shortcuts', onclick: help }, '?'),
@@ -166,11 +170,14 @@ addEventListener('keydown', (event) => {
   }
 });
 
-addEventListener('hashchange', go);
 drawTop();
+await requireLogin(main);
+addEventListener('hashchange', go);
 go();
 pulse.start();
 pulse.addEventListener('beat', () => {
+  if (pulse.error?.status === 401 && hasSession()) logOut('Your login has expired, or the master has rejected it.');
+  main.classList.toggle('outdated', pulse.error?.updatedAt > 0);
   drawTop();
   drawMenu();
 });

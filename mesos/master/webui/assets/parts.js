@@ -2,7 +2,7 @@
 
 import { h, show } from './dom.js';
 import { meter } from './chart.js';
-import { amount, RESOURCES, shortId } from './format.js';
+import { amount, exact, RESOURCES, shortId } from './format.js';
 
 /** The beginning of a page: where it is, what it shows, and what can be done there. */
 export function heading(title, { path = [], note, actions } = {}) {
@@ -22,7 +22,8 @@ export function facts(all) {
 }
 
 export function problem(error, what = 'Failed to load data') {
-  return h('div', { class: 'problem', role: 'alert' }, h('strong', {}, what), h('p', {}, error.message));
+  return h('div', { class: 'problem', role: 'alert' }, h('strong', {}, what), h('p', {}, error.message),
+    error.updatedAt > 0 && h('p', {}, `Any data from this source is outdated: it is from ${exact(error.updatedAt).slice(0, -4)}.`));
 }
 
 export function notice(...content) {

@@ -5,6 +5,7 @@ import { h, show } from '../dom.js';
 import { ago, bytes, count, cpuTime, duration, named, percent, RESOURCES } from '../format.js';
 import { ask, card, facts, heading, id, link, loading, problem, tell, usage } from '../parts.js';
 import { agentState, labels } from './agents.js';
+import { askToDrain } from './drain.js';
 import { taskList } from './tasks.js';
 
 export default function page(body, { arguments: [agentId], signal }) {
@@ -100,25 +101,4 @@ function usageOfExecutors(agentId, all, before) {
         h('td', { class: 'end' }, bytes(one.mem), h('span', { class: 'dim low1' }, share(one.mem, one.statistics.mem_limit_bytes))),
         h('td', { class: 'end' }, duration(cpuTime(one.statistics))),
         h('td', { class: 'end' }, h('a', { href: link.files(agentId, `/framework/${one.framework_id}/executor/${one.executor_id}/latest`) }, 'Files'))))))));
-}
-
-/** Shows what the job servers say about a drain. A drain below a job's min_healthy must be forced. */
-async function askToDrain(agent) {
-  const verdict = await get('drain-verdict', { agent: agent.id }).catch(() => ({ interruptions: [], unchecked: ['the job servers'] }));
-  const effects = verdict.interruptions.map(({ message }) => `Warning: ${message}.`);
-  const doubts = verdict.unchecked.map((name) => `Warning: the effect on the jobs of ${name} could not be checked.`);
-  const force = { label: 'Drain although a job goes below its min_healthy', name: 'force', type: 'checkbox', required: true };
-  ask({
-    title: `Drain ${agent.hostname}?`,
-    text: ['All tasks on this agent will be killed, and no new tasks will launch until it is reactivated.', ...effects, ...doubts].join(' '),
-    action: 'Drain',
-    fields: [
-      { label: 'Maximum grace period (seconds)', hint: 'Leave empty to use the grace period of each task.', name: 'seconds', type: 'number', min: 0, step: 1 },
-      ...(verdict.interruptions.some((it) => it.breaks_min_healthy) ? [force] : []),
-    ],
-    run: async ({ seconds }) => {
-      await call('DRAIN_AGENT', { agent_id: { value: agent.id }, ...(seconds && { max_grace_period: { nanoseconds: seconds * 1e9 } }) });
-      tell(`${agent.hostname} is draining.`);
-    },
-  });
 }

@@ -6,6 +6,7 @@ import { h, show } from '../dom.js';
 import { ago, amount, badge, count, RESOURCES, shortId } from '../format.js';
 import { heading, link, problem } from '../parts.js';
 import { filter, matches, Table } from '../table.js';
+import { askToDrain } from './drain.js';
 
 export default function page(body, { query, signal }) {
   let all = null;
@@ -25,6 +26,7 @@ export default function page(body, { query, signal }) {
     { name: 'tasks', title: 'Tasks', end: true, by: (agent) => agent.TASK_RUNNING, cell: (agent) => count(agent.TASK_RUNNING + agent.TASK_STAGING + agent.TASK_STARTING + agent.TASK_KILLING) },
     { name: 'attributes', title: 'Attributes', low: 2, wide: true, cell: (agent) => labels(agent) },
     { name: 'since', title: 'Registered', end: true, low: 2, by: (agent) => agent.registered_time, cell: (agent) => ago(agent.reregistered_time ?? agent.registered_time) },
+    { name: 'drain', title: '', end: true, low: 1, cell: (agent) => !agent.drain_info && h('button', { type: 'button', onclick: () => askToDrain(agent) }, 'Drain…') },
   ], { label: 'Agents', key: (agent) => agent.id, link: (agent) => link.agent(agent.id), empty: () => (all.length > 0 ? 'No matching agents.' : ['No agents are registered. Start one with ', h('code', {}, `mesos agent --master=${location.host} --work_dir=/var/lib/mesos-agent`)]) }, signal);
   const draw = () => {
     if (!all) return;

@@ -11,10 +11,12 @@ export default function page(body, { signal }) {
   const who = h('div');
   const flags = h('div');
   const numbers = h('div');
-  show(body, heading('Master', { actions: [
+  const head = h('div', {}, heading('Master'));
+  pulse.whoIsLooking().then((viewer) => viewer.may_view_logs && show(head, heading('Master', { actions: [
     h('button', { type: 'button', onclick: logMore }, 'Log level…'),
     h('a', { class: 'button', href: '#/master/log' }, 'Log'),
-  ] }), h('div', { class: 'cards two' }, who, flags), numbers);
+  ] })));
+  show(body, head, h('div', { class: 'cards two' }, who, flags), numbers);
   Promise.all([call('GET_MASTER', {}, signal), call('GET_VERSION', {}, signal), call('GET_LOGGING_LEVEL', {}, signal)]).then(([master, { version_info: version }, logging]) => {
     const info = master.master_info;
     show(who, card('Details', facts([
@@ -31,7 +33,8 @@ export default function page(body, { signal }) {
       ['Capabilities', info.capabilities?.map(({ type }) => h('span', { class: 'label' }, type.toLowerCase().replaceAll('_', ' ')))],
     ])));
   }, (error) => show(who, card('Details', problem(error))));
-  get('flags', {}, signal).then(({ flags: all }) => {
+  pulse.whoIsLooking().then((viewer) => viewer.may_view_flags && get('flags', {}, signal)).then(({ flags: all }) => {
+    if (!all) return;
     const list = h('div', { class: 'scroll tall' });
     const draw = (words) => show(list, table('Flags', Object.entries(all).filter(([name, value]) => matches(words, name, String(value))).map(([name, value]) => [name, typeof value === 'object' ? JSON.stringify(value) : String(value)])));
     show(flags, h('section', { class: 'card flush' }, h('h2', {}, 'Flags', filter('Filter', '', draw)), list));

@@ -7,12 +7,18 @@ import { h, show } from '../dom.js';
 import { ago, amount, count, duration, percent, RESOURCES, state } from '../format.js';
 import { card, heading, link, problem } from '../parts.js';
 import { pulse } from '../pulse.js';
+import { problems } from './problems.js';
 
 export default function page(body, { signal }) {
   const head = h('div');
   const numbers = h('div');
   const latest = h('div');
-  show(body, head, numbers, latest);
+  let isCalm = false;
+  const drawNumbers = () => {
+    if (pulse.now.size > 0) show(numbers, attention(isCalm), resources(), work());
+    else if (pulse.error) show(numbers, problem(pulse.error, 'Failed to load metrics'));
+  };
+  show(body, head, problems((calm) => { isCalm = calm; drawNumbers(); }, signal), numbers, latest);
   let told = {};
   const drawHead = () => show(head, heading(told.cluster ?? 'Overview', { note: told.master && h('span', { class: 'dim' },
     `master ${told.master.master_info.hostname}:${told.master.master_info.port}, leader for `,
@@ -20,11 +26,9 @@ export default function page(body, { signal }) {
   drawHead();
   call('GET_MASTER', {}, signal).then((master) => { told = { ...told, master }; drawHead(); }, () => {});
   // The name is among the flags, which not everybody may see.
-  get('flags', {}, signal).then(({ flags }) => { told = { ...told, cluster: flags.cluster }; drawHead(); }, () => {});
-  pulse.each(() => {
-    if (pulse.now.size > 0) show(numbers, attention(), resources(), work());
-    else if (pulse.error) show(numbers, problem(pulse.error, 'Failed to load metrics'));
-  }, signal);
+  pulse.whoIsLooking().then((viewer) => viewer.may_view_flags && get('flags', {}, signal))
+    .then(({ flags }) => { told = { ...told, cluster: flags?.cluster }; drawHead(); }, () => {});
+  pulse.each(drawNumbers, signal);
   poll(4000, () => extra('LIST_TASKS', { limit: 8 }, signal), ({ tasks = [] }) => show(latest, newest(tasks)),
     (error) => show(latest, problem(error, 'Failed to load recent tasks')), signal);
 }
@@ -36,12 +40,10 @@ const terminated = (name) => increases(pulse.counter(`master/tasks_${name}`));
 const observed = () => period(pulse.counter('master/tasks_finished'));
 
 /** What an operator would look at first, each with the way there. */
-function attention() {
+function attention(isCalm) {
   const found = [];
   const add = (value, tone, text, href) => value > 0 && found.push([tone, text(value), href]);
   const many = (value, one, more) => `${count(value)} ${value === 1 ? one : more}`;
-  add(pulse.get('master/slaves_unreachable'), 'bad', (n) => `${many(n, 'agent is', 'agents are')} unreachable (not responding to pings). Affected tasks may still be running.`, '#/agents?show=absent');
-  add(pulse.get('master/slaves_disconnected'), 'warn', (n) => `${many(n, 'agent is', 'agents are')} disconnected and may reconnect. Affected resources are not offered.`, '#/agents?show=inactive');
   add(pulse.get('master/tasks_unreachable'), 'warn', (n) => `${many(n, 'task is', 'tasks are')} on unreachable agents.`, '#/tasks?state=TASK_UNREACHABLE');
   add(pulse.get('master/frameworks_disconnected'), 'warn', (n) => `${many(n, 'framework is', 'frameworks are')} disconnected. Tasks keep running until the failover timeout expires.`, '#/frameworks');
   for (const [name, text] of [['failed', 'failed'], ['lost', 'reported lost'], ['error', 'failed validation']]) {
@@ -55,7 +57,8 @@ function attention() {
   if (pulse.get('master/slaves_connected') + pulse.get('master/slaves_disconnected') === 0) {
     found.push(['warn', 'No agents are registered, so tasks cannot run.', '#/agents']);
   }
-  if (found.length === 0) return h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), `All agents and frameworks are connected, and no tasks failed in ${observed()}.`);
+  const tasks = pulse.viewer.own_metrics ? 'no job needs attention' : `no tasks failed in ${observed()}`;
+  if (found.length === 0) return isCalm && h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), `All agents and frameworks are connected, and ${tasks}.`);
   return h('ul', { class: 'attention', 'aria-label': 'Warnings' }, found.map(([tone, text, href]) => h('li', { class: tone }, h('a', { href }, text))));
 }
 
@@ -64,7 +67,7 @@ function resources() {
   return h('div', { class: 'cards' }, names.map((name) => {
     const [used, total] = [pulse.get(`master/${name}_used`), pulse.get(`master/${name}_total`)];
     const text = `${amount(name, used)} of ${amount(name, total)}`;
-    return card(`${RESOURCES[name]} allocated`,
+    return card(`${RESOURCES[name]} allocated${pulse.viewer.own_metrics ? ' to your tasks' : ''}`,
       h('p', { class: 'big' }, percent(used / total), h('small', {}, text)),
       meter(used, total, { label: `${RESOURCES[name]} allocated`, text }),
       line(pulse.series(`master/${name}_used`), { top: total, label: `${RESOURCES[name]} allocated` }));
@@ -87,7 +90,7 @@ function work() {
       parts(live, 'Active tasks'),
       h('ul', { class: 'legend' }, live.filter(([, value]) => value > 0).map(([name, value, tone]) => h('li', {}, h('a', { href: `#/tasks?state=TASK_${name.toUpperCase()}` }, h('i', { class: tone }), `${count(value)} ${name}`)))),
       line(running, { label: 'Running tasks' })),
-    card(`Terminated in ${observed()}`,
+    !pulse.viewer.own_metrics && [card(`Terminated in ${observed()}`,
       h('ul', { class: 'rates' }, OVER.map(([name, tone]) => {
         const rates = terminated(name);
         const now = rates.at(-1)?.[1] ?? 0;
@@ -103,7 +106,7 @@ function work() {
         ['Queued messages', count(pulse.get('master/event_queue_messages'))],
         ['Master uptime', duration(pulse.get('master/uptime_secs'))],
       ].map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value)))),
-      line(pulse.series('allocator/mesos/allocation_run_ms'), { label: 'Allocation cycle time' })));
+      line(pulse.series('allocator/mesos/allocation_run_ms'), { label: 'Allocation cycle time' }))]);
 }
 
 function newest(tasks) {
@@ -112,6 +115,6 @@ function newest(tasks) {
       : h('table', { 'aria-label': 'Recent tasks' }, h('tbody', {}, tasks.map((task) => h('tr', { 'data-key': task.framework_id.value + task.task_id.value },
         h('td', {}, h('a', { href: link.task(task.framework_id.value, task.task_id.value) }, task.name || task.task_id.value)),
         h('td', {}, state(task.state)),
-        h('td', { class: 'low1 wide dim' }, task.statuses?.at(-1)?.message),
+        h('td', { class: 'low1 wide dim' }, task.statuses?.at(-1)?.message?.split('\n\n')[0]),
         h('td', { class: 'end' }, ago(task.statuses?.[0]?.timestamp)))))));
 }

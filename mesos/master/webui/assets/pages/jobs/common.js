@@ -1,6 +1,5 @@
-// The job server's API, and the elements that both job pages use.
+// The elements that the job pages share.
 
-import { ApiError } from '../../api.js';
 import { meter } from '../../chart.js';
 import { h } from '../../dom.js';
 import { badge } from '../../format.js';
@@ -20,32 +19,12 @@ import { problem } from '../../parts.js';
  * @property {?number} last_success
  */
 
-/** Whether the page is part of the master's web UI. */
-export const isOnMaster = document.body.dataset.server !== 'jobs';
-
-const ROOT = location.pathname.replace(/(master\/?|jobs)?$/, '');
-
 /** @type {Record<string, string>} */
 const TONES = {
-  running: 'good', idle: 'done', scheduled: 'done', succeeded: 'done', failed: 'bad', unhealthy: 'bad',
+  running: 'good', healthy: 'good', finished: 'done', placed: 'wait', idle: 'done', scheduled: 'done', succeeded: 'done', failed: 'bad', unhealthy: 'bad',
   awaiting_promotion: 'wait', in_progress: 'wait', deploying: 'wait', pending: 'wait', queued: 'wait', staging: 'wait', starting: 'wait',
   backoff: 'warn', degraded: 'warn', missed: 'warn', rolling_back: 'warn', unknown: 'warn', unreachable: 'warn',
 };
-
-/**
- * Sends a request to the job server.
- * @param {string} path
- * @param {RequestInit} options
- * @returns {Promise<unknown>}
- */
-export async function request(path, options) {
-  const response = await fetch(`${ROOT}jobs/v1/${path}`, { redirect: 'manual', ...options }).catch(() => {
-    throw new ApiError('The job server is not responding.', 0);
-  });
-  if (response.type === 'opaqueredirect') throw new ApiError('This job server is no longer the leader. Reload the page.', 307);
-  if (!response.ok) throw new ApiError(await response.text() || `The job server returned status ${response.status}.`, response.status);
-  return response.json();
-}
 
 /**
  * Describes a failed request, and the age of the data that is still shown.
@@ -58,6 +37,12 @@ export function outage(error, what, loadedAt) {
 
 /** @type {(state: string) => Element} */
 export const stateBadge = (state) => badge(state.replace('_', ' '), TONES[state] ?? 'off', undefined);
+
+/**
+ * Sorts the states that need attention first.
+ * @type {(state: string) => number}
+ */
+export const urgency = (state) => ['bad', 'warn', 'wait', 'good', 'done', undefined].indexOf(TONES[state]);
 
 /** @type {(kind: string) => boolean} */
 export const isService = (kind) => kind === 'service' || kind === 'system';

@@ -1,6 +1,6 @@
 // The stored versions of a job, and what each has changed.
 
-import { h } from '../../dom.js';
+import { h, show } from '../../dom.js';
 import { card } from '../../parts.js';
 import { stateBadge, zonedTime } from './common.js';
 
@@ -26,13 +26,21 @@ function origin({ time, author }) {
   return `${zonedTime(time)} ${author === null ? 'without a principal' : `by ${author}`}`;
 }
 
-/** @type {(history: History) => Element} */
-export function historyCard({ current, versions }) {
+/** @type {(number: number, read: (number: number) => Promise<string>) => Element} */
+function jobFile(number, read) {
+  const text = h('span', { class: 'changes' });
+  const ontoggle = () => read(number).catch((error) => error.message).then((file) => show(text, file));
+  return h('details', { class: 'version', ontoggle }, h('summary', { class: 'dim' }, `Job file of version ${number}`), text);
+}
+
+/** @type {(history: History, read: (number: number) => Promise<string>) => Element} */
+export function historyCard({ current, versions }, read) {
   return card('History', versions.map((version, index) => h('details', { class: 'version', open: index === 0 && versions.length > 1 },
     h('summary', {}, `Version ${version.number}${version.number === current ? ' (current)' : ''} `, stateBadge(version.result),
       h('span', { class: 'dim' }, ` ${origin(version)}`)),
     version.error && h('p', {}, version.error),
-    changes(version.differences))));
+    changes(version.differences),
+    version.number !== current && jobFile(version.number, read))), jobFile(current, read));
 }
 
 /**

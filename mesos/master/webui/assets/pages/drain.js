@@ -1,0 +1,99 @@
+// The dialog that drains an agent, by default after moving its services.
+
+import { call, get, send } from '../api.js';
+import { h, show } from '../dom.js';
+import { ask, tell } from '../parts.js';
+
+/**
+ * @typedef {{id: string, hostname: string}} Agent
+ * @typedef {{job: string, server: string, tasks: number, healthy_elsewhere: number, count: number,
+ *   migration: 'moves' | 'waits' | 'stays', problem: ?string}} Effect
+ * @typedef {{interruptions: {message: string, breaks_min_healthy: boolean, is_pinned: boolean}[], effects: Effect[],
+ *   unchecked: string[]}} Verdict
+ */
+
+const OUTCOMES = { moves: 'moved first', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
+const UNCHECKED = 'The effect on some jobs could not be checked, because their job server is not trusted or not responding.';
+
+/** @type {(agent: Agent) => Promise<Verdict>} */
+const verdictOf = (agent) => get('drain-verdict', { agent: agent.id }).catch(() => ({ interruptions: [], effects: [], unchecked: [''] }));
+
+/** @type {(verdict: Verdict, migrates: boolean) => Verdict['interruptions']} */
+const interruptions = (verdict, migrates) => verdict.interruptions.filter((it) => it.is_pinned || !migrates);
+
+/** @type {(verdict: Verdict, migrates: boolean) => unknown[]} */
+function describe(verdict, migrates) {
+  /** @type {(effect: Effect) => string} */
+  const text = ({ job, tasks, migration, count, healthy_elsewhere: left }) => (
+    `${job}: ${tasks} ${tasks === 1 ? 'task is' : 'tasks are'} ${migrates ? OUTCOMES[migration] : 'killed'}. Healthy on other agents: ${left} of ${count}.`);
+  const warnings = [...interruptions(verdict, migrates).map(({ message }) => `${message}.`), ...verdict.unchecked.slice(0, 1).map(() => UNCHECKED)];
+  return [
+    verdict.effects.map((effect) => h('span', { class: 'effect' }, text(effect))),
+    warnings.map((warning) => h('span', { class: 'effect failure' }, `Warning: ${warning}`)),
+  ];
+}
+
+/** @type {(agent: Agent) => Promise<void>} */
+export async function askToDrain(agent) {
+  let verdict = await verdictOf(agent);
+  const effects = h('span', {});
+  const progress = h('b', { class: 'effect', role: 'status' });
+  /** @type {(name: string) => HTMLInputElement} */
+  const field = (name) => /** @type {HTMLInputElement} */ (effects.closest('form')?.elements.namedItem(name));
+  const mustForce = () => interruptions(verdict, field('migrate').checked).some((it) => it.breaks_min_healthy);
+  const draw = () => {
+    show(effects, describe(verdict, field('migrate').checked));
+    field('force').required = mustForce();
+    field('force').closest('label')?.toggleAttribute('hidden', !mustForce());
+  };
+  /** @type {(form: {migrate?: string, force?: string, seconds: string}) => Promise<void>} */
+  const run = async ({ migrate, force, seconds }) => {
+    const hadDoubts = verdict.unchecked.length > 0;
+    verdict = await verdictOf(agent);
+    draw();
+    if (mustForce() && !force) throw new Error('A job would now go below its min_healthy.');
+    if (verdict.unchecked.length > 0 && (migrate || !hadDoubts)) throw new Error(`${UNCHECKED} Drain without moving to go on.`);
+    if (migrate && !await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected)) {
+      tell(`${agent.hostname} is deactivated, but not drained. Moves that have begun continue.`);
+      return;
+    }
+    await call('DRAIN_AGENT', { agent_id: { value: agent.id }, ...(seconds && { max_grace_period: { nanoseconds: Number(seconds) * 1e9 } }) });
+    tell(`${agent.hostname} is draining.`);
+  };
+  ask(/** @type {Parameters<typeof ask>[0]} */ (/** @type {unknown} */ ({
+    title: `Drain ${agent.hostname}?`,
+    text: ['A drain kills all tasks on this agent, and no new tasks launch until it is reactivated.', effects, progress],
+    action: 'Drain',
+    fields: [
+      { label: 'Migrate: move the services to other agents first', name: 'migrate', type: 'checkbox', checked: true, onchange: draw },
+      { label: 'Drain although a job goes below its min_healthy', name: 'force', type: 'checkbox' },
+      { label: 'Maximum grace period (seconds)', hint: 'Leave empty to use the grace period of each task.', name: 'seconds', type: 'number', min: 0, step: 1 },
+    ],
+    run,
+  })));
+  draw();
+}
+
+/**
+ * Returns whether all tasks that can leave the agent have left it. It gives up when `isWanted` returns false.
+ * @type {(agent: Agent, report: (text: string) => void, isWanted: () => boolean) => Promise<boolean>}
+ */
+async function moveJobs(agent, report, isWanted) {
+  await call('DEACTIVATE_AGENT', { agent_id: { value: agent.id } });
+  while (isWanted()) {
+    const { effects, unchecked } = await verdictOf(agent);
+    const left = effects.filter((effect) => effect.migration !== 'stays');
+    if (left.length === 0 && unchecked.length === 0) return isWanted();
+    const names = left.map(({ job, problem }) => (problem ? `${job} (${problem})` : job));
+    report(`The agent is deactivated. Keep this dialog open while it waits for ${names.join(', ') || 'the job server'}.`);
+    // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
+    for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {
+      const path = `job-actions/${server}/${encodeURIComponent(job)}/migrate`;
+      await send(path, { method: 'POST', body: JSON.stringify({ agents: [agent.id] }) }).catch((error) => {
+        throw new Error(`The agent is deactivated but not drained, because ${job} cannot be moved: ${error.message}`);
+      });
+    }
+    await new Promise((resolve) => { setTimeout(resolve, 1000); });
+  }
+  return false;
+}

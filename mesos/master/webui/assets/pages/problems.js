@@ -1,0 +1,105 @@
+// The jobs and agents that need attention, for the top of the overview.
+
+import { extra, get, poll } from '../api.js';
+import { h, show } from '../dom.js';
+import { ago, badge, shortId } from '../format.js';
+import { link } from '../parts.js';
+import { pulse } from '../pulse.js';
+import { stateBadge, zonedTime } from './jobs/common.js';
+import { JobServer, listServers } from './jobs/server.js';
+
+/**
+ * @typedef {{name: string, href: string, state: Element, reason: unknown}} Problem
+ * @typedef {{summary: import('./jobs/common.js').Summary, reason: string}} BrokenJob
+ */
+
+const SHOWN_MAX = 10;
+
+/**
+ * `notify` is told whether there are none.
+ * @type {(notify: (isCalm: boolean) => void, signal: AbortSignal) => Element}
+ */
+export function problems(notify, signal) {
+  const element = h('div', {});
+  /** @type {Map<string, {at: number, jobs: Problem[]}>} */
+  const known = new Map();
+  /** @type {{jobs: ?Problem[], agents: ?Problem[]}} */
+  const found = { jobs: null, agents: null };
+  const draw = () => {
+    const rows = [...rowsOf(found.jobs ?? [], 'jobs', '#/jobs'), ...rowsOf(found.agents ?? [], 'agents', '#/agents?show=absent')];
+    show(element, rows.length > 0 && h('section', { class: 'card flush needs-attention' }, h('h2', {}, 'Needs attention'),
+      h('table', { 'aria-label': 'Problems' }, h('tbody', {}, rows))));
+    notify(found.jobs?.length === 0 && found.agents?.length === 0);
+  };
+  /** @type {(kind: 'jobs' | 'agents') => (all: Problem[]) => void} */
+  const take = (kind) => (all) => {
+    found[kind] = all;
+    draw();
+  };
+  // The page's header reports a master that does not respond.
+  const keep = () => notify(false);
+  poll(3000, () => ofJobs(known, signal), take('jobs'), keep, signal);
+  const refresh = poll(4000, () => ofAgents(signal), take('agents'), keep, signal);
+  pulse.each(refresh, signal);
+  return element;
+}
+
+/** @type {(all: Problem[], kind: string, href: string) => Element[]} */
+function rowsOf(all, kind, href) {
+  const rows = all.slice(0, SHOWN_MAX).map((it) => h('tr', { 'data-key': it.href + it.name },
+    h('td', {}, h('a', { href: it.href }, it.name)), h('td', {}, it.state), h('td', { class: 'text wrap' }, it.reason)));
+  const more = all.length - SHOWN_MAX;
+  return more > 0 ? [...rows, h('tr', { 'data-key': kind }, h('td', { colspan: 3 }, h('a', { href }, `${more} more ${kind}`)))] : rows;
+}
+
+/** @type {(known: Map<string, {at: number, jobs: Problem[]}>, signal: AbortSignal) => Promise<Problem[]>} */
+async function ofJobs(known, signal) {
+  const all = await listServers(signal);
+  const trusted = all.filter((it) => it.relayed_to);
+  if (trusted.length === 0 && all.length > 0) {
+    return [{ name: 'Job server', href: '#/jobs', state: stateBadge('unknown'), reason: 'Jobs are not shown, because the master trusts no job server.' }];
+  }
+  const lists = await Promise.all(trusted.map(async (listed) => {
+    const server = JobServer.of(listed, all, signal);
+    try {
+      const jobs = (await brokenJobs(server)).map(({ summary, reason }) => ({ name: summary.name, href: server.link(summary.name), state: stateBadge(summary.state), reason }));
+      known.set(listed.framework_id, { at: Date.now() / 1000, jobs });
+      return jobs;
+    } catch (error) {
+      const last = known.get(listed.framework_id);
+      const old = (last?.jobs ?? []).map((job) => ({ ...job, state: badge('outdated', 'off', undefined), reason: [`As of ${zonedTime(last?.at ?? 0)}: `, job.reason] }));
+      return [{ name: 'Job server', href: '#/jobs', state: stateBadge('unreachable'), reason: /** @type {Error} */ (error).message }, ...old];
+    }
+  }));
+  return lists.flat();
+}
+
+/** @type {(server: JobServer) => Promise<BrokenJob[]>} */
+async function brokenJobs(server) {
+  const jobs = /** @type {?BrokenJob[]} */ (await server.readIfSupported('problems'));
+  if (jobs) return jobs;
+  const all = /** @type {BrokenJob['summary'][]} */ (await server.read('jobs'));
+  return all.filter((job) => ['failed', 'degraded', 'rolling_back', 'unknown'].includes(job.state)).map((summary) => ({ summary, reason: summary.rollout.error ?? '' }));
+}
+
+/** @type {(signal: AbortSignal) => Promise<Problem[]>} */
+async function ofAgents(signal) {
+  /** @type {{agents?: {agent_id: {value: string}, state: string, since?: number, hostname?: string}[]}} */
+  const { agents: absent = [] } = await extra('LIST_ABSENT_AGENTS', {}, signal);
+  /** @type {{slaves: {id: string, hostname: string, active: boolean, deactivated?: boolean}[]}} */
+  const { slaves } = pulse.get('master/slaves_disconnected') > 0 ? await get('slaves', { fields: 'id,hostname,active,deactivated' }, signal) : { slaves: [] };
+  return [
+    ...absent.filter((agent) => agent.state !== 'GONE').map((agent) => ({
+      name: `Agent ${agent.hostname ?? shortId(agent.agent_id.value)}`,
+      href: link.agent(agent.agent_id.value),
+      state: stateBadge('unreachable'),
+      reason: agent.state === 'EXPECTED' ? 'It has not registered with the leading master yet.' : ['It stopped responding ', ago(agent.since), '. Its tasks may still be running.'],
+    })),
+    ...slaves.filter((agent) => !agent.active && !agent.deactivated).map((agent) => ({
+      name: `Agent ${agent.hostname}`,
+      href: link.agent(agent.id),
+      state: badge('disconnected', 'warn', undefined),
+      reason: 'It has lost its connection to the master, and gets no new tasks.',
+    })),
+  ];
+}
