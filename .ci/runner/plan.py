@@ -93,6 +93,7 @@ RELEASE = [
     long_check("stack-etcd", ".ci/stack-etcd"),
     long_check("stack-programs", ".ci/stack-programs"),
     long_check("oidc", ".ci/oidc", BUILT),
+    long_check("openapi-client", ".ci/openapi-client", BUILT),
     long_check("job-seeds", "cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"),
     long_check(
         "job-server-seeds",
