@@ -1,5 +1,5 @@
-//! The job framework with 1,000 synthetic agents: the time to place a service, the takeover by a standby, and
-//! [`discovery`].
+//! The job framework with 1,000 synthetic agents: the time to place a service, the takeover by a standby,
+//! [`discovery`], and the web UI's [`pages`].
 //!
 //! The master, three servers and the agents share one process, and communicate over loopback. The benchmark
 //! appoints the leader itself, so ZooKeeper's session timeout is not included.
@@ -8,6 +8,7 @@
 
 mod discovery;
 mod nomad;
+mod pages;
 mod reads;
 
 use std::path::Path;
@@ -160,11 +161,16 @@ async fn measure_discovery(agents: u32) -> Vec<String> {
 }
 
 fn main() -> ExitCode {
-    let arguments = Syntax { program_flag: Some("--nomad"), ..Syntax::default() }.read();
-    let bars = match (arguments.program, Host::current()) {
-        (Some(nomad), Some(host)) => nomad::measure(&host, &nomad),
+    let arguments =
+        Syntax { program_flag: Some("--nomad"), parts: &["cluster", "pages"], ..Syntax::default() }.read();
+    let bars = match (&arguments.program, Host::current()) {
+        (Some(nomad), Some(host)) => nomad::measure(&host, nomad),
         (Some(_), None) => return Host::run_inside(),
-        (None, _) => measure_synthetic(),
+        (None, _) => {
+            let cluster = arguments.selects("cluster", true).then(measure_synthetic);
+            let pages = arguments.selects("pages", true).then(pages::measure);
+            cluster.into_iter().chain(pages).flatten().collect()
+        }
     };
     bars::print_bars(&bars);
     ExitCode::SUCCESS

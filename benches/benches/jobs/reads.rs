@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use bench_support::client::{Client, Request};
 use bench_support::usage;
 
-/// Each request's name and path. The page of a job makes the same request as its status.
+/// Each request's name and path.
 pub(crate) const REQUESTS: [(&str, &str); 3] =
     [("status", "/jobs/v1/jobs/web"), ("job_list", "/jobs/v1/jobs"), ("endpoints", "/jobs/v1/endpoints")];
 
