@@ -21,19 +21,33 @@ fn users_of(address: Ipv4Addr) -> io::Result<PathBuf> {
     Ok(directory()?.join("work-directories").join(address.to_string()))
 }
 
-/// Tells the other agents in this network namespace that an address is an agent's.
+/// Records that the agent with this work directory has an address, so that other agents know when they share it.
 ///
 /// # Errors
 ///
 /// Fails if the caller is not root.
-pub fn announce(address: Ipv4Addr, work_dir: &Path) -> io::Result<()> {
+pub fn register(address: Ipv4Addr, work_dir: &Path) -> io::Result<()> {
     let users = users_of(address)?;
     fs::create_dir_all(&users)?;
+    for link in fs::read_dir(&users)?.flatten().filter(|link| !link.path().exists()) {
+        // Another agent may have removed it first.
+        let _ = fs::remove_file(link.path());
+    }
     let work_dir = std::path::absolute(work_dir)?;
     let link = users.join(crc32fast::hash(work_dir.as_os_str().as_bytes()).to_string());
     if !link.is_symlink() {
         symlink(&work_dir, link)?;
     }
+    Ok(())
+}
+
+/// Like [`register`], and also keeps the mappings of the other agents in this network namespace off the address.
+///
+/// # Errors
+///
+/// Fails if the caller is not root.
+pub fn announce(address: Ipv4Addr, work_dir: &Path) -> io::Result<()> {
+    register(address, work_dir)?;
     let directory = directory()?;
     let file =
         OpenOptions::new().append(true).create(true).mode(0o600).open(directory.join(address.to_string()))?;

@@ -28,11 +28,13 @@ pub(crate) fn bridge_host(
     flags: &AgentFlags,
     broken_mappings: watch::Sender<BrokenMappings>,
 ) -> BridgeHost {
-    if let IpAddr::V4(address) = node.address().ip()
-        && (flags.access.is_secure() || flags.bridge_network.is_some())
-        && let Err(error) = neighbors::announce(address, &flags.work_dir)
-    {
-        warn!(%error, "another agent on this host may map the ports of this one");
+    if let IpAddr::V4(address) = node.address().ip() {
+        if !flags.access.is_secure() && flags.bridge_network.is_none() {
+            // This fails for a normal user, whose agent has no bridge to protect.
+            let _ = neighbors::register(address, &flags.work_dir);
+        } else if let Err(error) = neighbors::announce(address, &flags.work_dir) {
+            warn!(%error, "another agent on this host may map the ports of this one");
+        }
     }
     let zone = zone_of(DEFAULT_NAME);
     BridgeHost {

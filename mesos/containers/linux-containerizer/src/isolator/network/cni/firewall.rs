@@ -153,7 +153,7 @@ impl Translations {
             let Some((id, (address, _))) = id.as_ref().zip(destination) else { continue };
             if address.parse().is_ok_and(|address| bridge.contains(address)) && is_gone(id, address) {
                 iptables(&format!("-t nat -F {chain}"))?;
-                info!(container = id, "removed the port mappings of a container that is gone");
+                info!(container = id, "removed port mappings that no longer belong to their container");
             }
         }
         Ok(())

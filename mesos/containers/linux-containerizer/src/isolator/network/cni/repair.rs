@@ -18,6 +18,7 @@ use tracing::{info, warn};
 
 use super::config::Network;
 use super::firewall::{self, Mapping, Translations};
+use super::reservation::ReservationError;
 use super::{Cni, FILES, JOINED, Joined, NAMESPACE, RESOLVER, addresses, bridge, call, names};
 use crate::helper::Spec;
 use crate::isolator::BoxError;
@@ -163,29 +164,37 @@ impl Cni {
                 joined,
             }));
         }
-        attached.iter().for_each(|it| self.reserve_again(it));
+        let mut conflict = None;
+        let displaced: Vec<_> = attached
+            .extract_if(.., |it| self.reserve_again(it).map_err(|error| conflict = Some(error)).is_err())
+            .collect();
+        if let Err(error) = unmap(bridge, &displaced) {
+            warn!(%error, "failed to remove the mapping of a port that has another user");
+        }
         let ids: Vec<_> = attached.iter().map(|it| it.id.to_string()).collect();
         let mut detached = Vec::new();
         let outcome = restore_devices(bridge, &mut attached, &mut detached);
-        let reason = match outcome.and(self.restore_mappings(bridge, &mut attached)) {
-            Ok(()) => "the firewall keeps removing its rule, or has another one for the port".to_owned(),
-            Err(error) => chain(&*error),
+        let reason = match (outcome.and(self.restore_mappings(bridge, &mut attached)), conflict) {
+            (Err(error), _) => chain(&*error),
+            (Ok(()), Some(conflict)) => chain(&conflict),
+            (Ok(()), None) => {
+                "the firewall keeps removing its rule, or has another one for the port".to_owned()
+            }
         };
         if let Err(error) = self.spare_neighbors(&ids) {
             warn!(%error, "failed to keep the port mappings off the addresses of other agents");
         }
-        let broken = attached.iter().chain(&detached).filter(|it| it.exists()).flat_map(Attached::mappings);
+        let broken = attached.iter().chain(&detached).chain(&displaced).filter(|it| it.exists());
+        let broken = broken.flat_map(Attached::mappings);
         let host_ports: BTreeSet<_> = broken.map(|mapping| mapping.host_port).collect();
         if host_ports.is_empty() { BrokenMappings::default() } else { BrokenMappings { host_ports, reason } }
     }
 
     /// Follows a restart of this agent, and other agents that come and go.
-    fn reserve_again(&self, attached: &Attached) {
+    fn reserve_again(&self, attached: &Attached) -> Result<(), ReservationError> {
         let _no_cleanup = self.cleanups.write().unwrap_or_else(PoisonError::into_inner);
         let mappings = attached.joined.mappings.as_array().filter(|_| attached.exists());
-        if let Some(Err(error)) = mappings.map(|mappings| self.reserve(&attached.id, mappings)) {
-            warn!(container = %attached.id, error = chain(&error), "a mapped port has another user");
-        }
+        mappings.map_or(Ok(()), |mappings| self.reserve(&attached.id, mappings))
     }
 
     /// Leaves only the containers in `attached` whose ports are known not to work.
@@ -251,6 +260,14 @@ impl Cni {
             is_news
         });
     }
+}
+
+/// Removes the mappings of containers whose ports a task of another agent has taken, so that it gets its own traffic.
+fn unmap(bridge: Bridge, displaced: &[Attached]) -> io::Result<()> {
+    if displaced.is_empty() {
+        return Ok(());
+    }
+    Translations::read()?.remove_stale(bridge, |id, _| displaced.iter().any(|it| it.id.to_string() == id))
 }
 
 /// Gives the bridge and its ports the host's MTU. Moves the containers that it cannot attach to `detached`.
