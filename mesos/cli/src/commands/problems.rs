@@ -1,17 +1,23 @@
 //! `mesos problems`: the jobs and agents that need attention.
 
-use anyhow::Result;
+use std::time::Duration;
+
+use anyhow::{Result, anyhow};
 use mesos_api::ext::v1 as ext;
 use mesos_api::ext::v1::response::list_absent_agents::agent::State;
 use mesos_api::v1::master::Call;
 use mesos_jobs::view::{BrokenJob, ServerStatus};
 use serde::Serialize;
 use serde_json::json;
+use tokio::time::timeout;
 
 use super::job::{Client, job_frameworks};
 use crate::api::Api;
 use crate::args::job::Server;
 use crate::output::{plain, table};
+
+/// A job server that hangs must not delay the report on the agents for long.
+const JOBS_TIMEOUT: Duration = Duration::from_secs(15);
 
 #[derive(Serialize)]
 struct Problem {
@@ -30,18 +36,28 @@ impl Problem {
 pub(super) async fn problems(args: &Server) -> Result<Vec<u8>> {
     let master = Api::master(&args.master).await?;
     let mut problems = Vec::new();
-    if !args.addresses.server.is_empty() || !job_frameworks(&master).await?.is_empty() {
-        match of_jobs(args).await {
+    let has_server = !args.addresses.server.is_empty()
+        || !job_frameworks(&master).await?.is_empty()
+        || Client::default_server_responds(&args.master).await?;
+    if has_server {
+        let found = timeout(JOBS_TIMEOUT, of_jobs(args)).await;
+        match found.unwrap_or_else(|_| Err(anyhow!("the job server did not respond within {JOBS_TIMEOUT:?}")))
+        {
             Ok(found) => problems = found,
             Err(error) => problems.push(Problem::new("job server", "-", "unknown", &format!("{error:#}"))),
         }
+    } else {
+        eprintln!(
+            "no job was checked, because no job server was found; start 'mesos job serve', or set --server"
+        );
     }
     problems.extend(of_agents(&master).await?);
     if args.json {
         return Ok(format!("{}\n", json!(problems)).into());
     }
     if problems.is_empty() {
-        return Ok(b"no job or agent needs attention\n".into());
+        let subjects = if has_server { "job or agent" } else { "agent" };
+        return Ok(format!("no {subjects} needs attention\n").into());
     }
     let row = |it: &Problem| [it.kind, &it.name, &it.state, &it.reason].map(plain);
     Ok(table(["KIND", "NAME", "STATE", "REASON"], &Vec::from_iter(problems.iter().map(row))).into())

@@ -43,6 +43,17 @@ impl Client {
         Ok(Self { servers, timeout: master.timeout })
     }
 
+    /// Returns whether a job server, leading or not, runs where a client looks without `--server`.
+    pub(crate) async fn default_server_responds(master: &Master) -> Result<bool> {
+        let address = master.master.address(master.timeout).await?;
+        let status_at = async |address| {
+            let api = Api::new(ROLE, "", address, SEARCH_TIMEOUT).with_credentials(&master.login);
+            api.probe(&api.url("/jobs/health")).await
+        };
+        let statuses = tokio::join!(status_at(address.clone()), status_at(address.with_port(DEFAULT_PORT)));
+        Ok(statuses.0 == Some(StatusCode::OK) || statuses.1.is_some())
+    }
+
     pub(super) async fn status(&self, job: &str) -> Result<Status> {
         self.get(&format!("jobs/{}", encode(job))).await.map(Status::with_full_spec)
     }

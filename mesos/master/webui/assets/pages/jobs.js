@@ -76,7 +76,7 @@ export default function page(body, { query, signal }) {
     table.element.hidden = loadedAt === 0;
     if (error instanceof NoServer && loadedAt === 0) {
       show(servers, error.claimants.length === 0
-        ? notice('There are no jobs. Start ', h('code', {}, 'mesos job serve'), ', and create one with ', h('code', {}, 'mesos job init'), '.')
+        ? notice('No job server is registered with this master. Start one with ', h('code', {}, 'mesos job serve'), '. If it runs, ', h('code', {}, 'mesos problems'), ' shows why it is not registered.')
         : otherServers(error.claimants, null));
     } else {
       show(errors, outage(error, 'Failed to load jobs', loadedAt));

@@ -57,8 +57,8 @@ function attention(isCalm) {
   if (pulse.get('master/slaves_connected') + pulse.get('master/slaves_disconnected') === 0) {
     found.push(['warn', 'No agents are registered, so tasks cannot run.', '#/agents']);
   }
-  const tasks = pulse.viewer.own_metrics ? 'no job needs attention' : `no tasks failed in ${observed()}`;
-  if (found.length === 0) return isCalm && h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), `All agents and frameworks are connected, and ${tasks}.`);
+  const tasks = pulse.viewer.own_metrics ? '' : `, and no tasks failed in ${observed()}`;
+  if (found.length === 0) return isCalm && h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), `All agents and frameworks are connected${tasks}.`);
   return h('ul', { class: 'attention', 'aria-label': 'Warnings' }, found.map(([tone, text, href]) => h('li', { class: tone }, h('a', { href }, text))));
 }
 

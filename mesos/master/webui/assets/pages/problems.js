@@ -25,10 +25,12 @@ export function problems(notify, signal) {
   const known = new Map();
   /** @type {{jobs: ?Problem[], agents: ?Problem[]}} */
   const found = { jobs: null, agents: null };
+  let hasServer = true;
   const draw = () => {
     const rows = [...rowsOf(found.jobs ?? [], 'jobs', '#/jobs'), ...rowsOf(found.agents ?? [], 'agents', '#/agents?show=absent')];
     show(element, rows.length > 0 && h('section', { class: 'card flush needs-attention' }, h('h2', {}, 'Needs attention'),
-      h('table', { 'aria-label': 'Problems' }, h('tbody', {}, rows))));
+      h('table', { 'aria-label': 'Problems' }, h('tbody', {}, rows))),
+    !hasServer && h('p', { class: 'dim' }, 'Jobs are not checked, because ', h('a', { href: '#/jobs' }, 'no job server is registered'), '.'));
     notify(found.jobs?.length === 0 && found.agents?.length === 0);
   };
   /** @type {(kind: 'jobs' | 'agents') => (all: Problem[]) => void} */
@@ -38,7 +40,12 @@ export function problems(notify, signal) {
   };
   // The page's header reports a master that does not respond.
   const keep = () => notify(false);
-  poll(3000, () => ofJobs(known, signal), take('jobs'), keep, signal);
+  const readJobs = async () => {
+    const servers = await listServers(signal);
+    hasServer = servers.length > 0;
+    return ofJobs(servers, known, signal);
+  };
+  poll(3000, readJobs, take('jobs'), keep, signal);
   const refresh = poll(4000, () => ofAgents(signal), take('agents'), keep, signal);
   pulse.each(refresh, signal);
   return element;
@@ -52,9 +59,11 @@ function rowsOf(all, kind, href) {
   return more > 0 ? [...rows, h('tr', { 'data-key': kind }, h('td', { colspan: 3 }, h('a', { href }, `${more} more ${kind}`)))] : rows;
 }
 
-/** @type {(known: Map<string, {at: number, jobs: Problem[]}>, signal: AbortSignal) => Promise<Problem[]>} */
-async function ofJobs(known, signal) {
-  const all = await listServers(signal);
+/**
+ * @type {(all: import('./jobs/server.js').Listed[], known: Map<string, {at: number, jobs: Problem[]}>, signal: AbortSignal)
+ *   => Promise<Problem[]>}
+ */
+async function ofJobs(all, known, signal) {
   const trusted = all.filter((it) => it.relayed_to);
   if (trusted.length === 0 && all.length > 0) {
     return [{ name: 'Job server', href: '#/jobs', state: stateBadge('unknown'), reason: 'Jobs are not shown, because the master trusts no job server.' }];
