@@ -84,6 +84,8 @@ export async function beginLogin() {
     state: pending.state,
     code_challenge: base64url(new Uint8Array(challenge)),
     code_challenge_method: 'S256',
+    // OpenID Connect grants this scope only with the user's consent.
+    ...(provider.scope.split(' ').includes('offline_access') && { prompt: 'consent' }),
   };
   for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
   location.assign(url);
