@@ -125,7 +125,8 @@ fn answer_in_browser(browser: &Browser, who: &str, sees_others: bool) {
     browser
         .until("const button = document.querySelectorAll('tbody button')[1]; button?.click(); return button");
     browser.shows("Drain 127.0.0.2?");
-    browser.shows("shop: 1 task is moved first. Healthy on other agents: 1 of 2.");
+    browser
+        .shows("shop: 1 task is moved first, once other agents have room. Healthy on other agents: 1 of 2.");
     assert_eq!(browser.run("return document.querySelector('[name=migrate]').checked"), true);
     browser.save_screenshot(&format!("console-{who}-drain"));
 }
@@ -137,11 +138,9 @@ fn answer_with_commands(console: &Console, member: &str) {
     let why = console.run(member, "explain job api");
     assert!(why.contains("placed") && why.contains("\n  table users is locked\n"), "{why}");
     let used: Value = serde_json::from_str(&console.run(member, "job top --json")).unwrap();
-    assert_eq!(
-        (&used[0]["name"], &used[0]["requested_bytes"]),
-        (&"shop".into(), &(128 << 20).into()),
-        "{used}"
-    );
+    // The job that exceeds its limit is listed only while it runs.
+    let shop = used.as_array().unwrap().iter().find(|job| job["name"] == "shop");
+    assert_eq!(shop.map(|shop| &shop["requested_bytes"]), Some(&(128 << 20).into()), "{used}");
     assert!(used[0]["used_bytes"].as_u64() > Some(0), "{used}");
     let output = console.run(member, "job logs shop --all --tail 2");
     assert_eq!(output.matches(" stderr | complaint\n").count(), 2, "{output}");

@@ -74,7 +74,7 @@ async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
     };
     let row = |effect: DrainEffect| {
         let outcome = match effect.migration {
-            Migration::Moves => "the tasks move first",
+            Migration::Moves => "the tasks move first; the drain waits until other agents take them",
             Migration::Waits => "the drain waits for the tasks",
             Migration::Stays => "the tasks stop until the agent is reactivated",
         };

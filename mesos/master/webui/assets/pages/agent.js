@@ -60,7 +60,7 @@ function actions(agent) {
   const machine = { hostname: agent.hostname, ip: agent.pid.replace(/^.*@/, '').replace(/:\d+$/, '').replace(/^\[|\]$/g, '') };
   const agent_id = { value: agent.id };
   return [
-    agent.deactivated ? h('button', { type: 'button', onclick: () => ask({
+    agent.deactivated && h('button', { type: 'button', onclick: () => ask({
       title: `Reactivate ${agent.hostname}?`,
       text: 'Its resources will be offered again. Tasks that are already being killed will still terminate.',
       action: 'Reactivate',
@@ -69,7 +69,8 @@ function actions(agent) {
         await call('REACTIVATE_AGENT', { agent_id });
         tell(`${agent.hostname} was reactivated.`);
       },
-    }) }, 'Reactivate…') : h('button', { type: 'button', onclick: () => askToDrain(agent) }, 'Drain…'),
+    }) }, 'Reactivate…'),
+    !agent.drain_info && h('button', { type: 'button', onclick: () => askToDrain(agent) }, 'Drain…'),
     h('a', { class: 'button', href: `#/maintenance?hostname=${encodeURIComponent(machine.hostname)}&ip=${encodeURIComponent(machine.ip)}` }, 'Maintenance…'),
     h('button', { type: 'button', class: 'danger', onclick: () => ask({
       title: `Mark ${agent.hostname} as gone?`,

@@ -12,8 +12,8 @@ import { ask, tell } from '../parts.js';
  *   unchecked: string[]}} Verdict
  */
 
-const OUTCOMES = { moves: 'moved first', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
-const UNCHECKED = 'The effect on some jobs could not be checked, because their job server is not trusted or not responding.';
+const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
+const UNCHECKED = 'The effect on some jobs could not be checked, because their job server is not trusted, not responding, or older than 0.1.3.';
 
 /** @type {(agent: Agent) => Promise<Verdict>} */
 const verdictOf = (agent) => get('drain-verdict', { agent: agent.id }).catch(() => ({ interruptions: [], effects: [], unchecked: [''] }));
