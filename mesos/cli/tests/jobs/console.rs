@@ -92,9 +92,9 @@ fn completion_offers_the_names_of_jobs() {
     bash.args(["-c", script, env!("CARGO_BIN_EXE_mesos")]).env("MESOS_MASTER", cluster.master());
     assert_eq!(crate::harness::finish(&mut bash).stdout, "web\n");
     assert!(shell.output("completion zsh").contains(":_mesos_jobs'"));
-    let report = shell.output("doctor");
+    let report = shell.output("doctor --work-dir .");
     assert!(report.contains("job servers: 1") && !report.contains("security-"), "{report}");
-    assert!(shell.exits("doctor --strict", 1).stdout.contains("security-tls"));
+    assert!(shell.exits("doctor --strict --work-dir .", 1).stdout.contains("security-tls"));
 }
 
 #[test]
@@ -112,6 +112,7 @@ fn default_server_is_shown_and_an_impostor_is_never_contacted() {
     write(&shell, "web", &[SERVICE]);
     shell.output("job apply web.toml --detach");
 
+    until("the subscription", || get(&master, "/job-servers").text().find("framework_id"));
     let trap = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = trap.local_addr().unwrap();
     let labels = json!({ "labels": [{ "key": "mesos.jobs" }] });

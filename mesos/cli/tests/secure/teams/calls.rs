@@ -83,6 +83,7 @@ fn objects(teams: &Teams) -> Vec<(&'static str, String)> {
         ("$AGENT", agent),
         ("$FRAMEWORK", framework),
         ("$JOB_SERVER", text(&teams.task("zebra-job")["framework_id"]["value"])),
+        ("$RELAY", teams.job_server.address.to_string()),
         ("$JOB_TASK", text(&teams.task("zebra-job")["task_id"]["value"])),
         ("$NESTED", json!({ "value": "nested", "parent": { "value": container } }).to_string()),
         ("$CONTAINER", container),
