@@ -15,6 +15,7 @@ fn schemas() -> Value {
     generator.subschema_for::<(Status, ServerStatus, Plan, Endpoint, DrainVerdict, History)>();
     generator.subschema_for::<(BrokenJob, Explanation, Definition)>();
     let mut all = generator.take_definitions(true);
+    all.values_mut().for_each(merge_constants);
     let mut inline = settings.with(|it| it.inline_subschemas = true).into_generator();
     let actions = inline.subschema_for::<Change>().to_value()["oneOf"].as_array().unwrap().clone();
     let arguments = actions.into_iter().map(|action| {
@@ -31,6 +32,23 @@ fn schemas() -> Value {
     });
     all.insert("ActionArguments".to_owned(), json!({ "anyOf": Value::from_iter(arguments) }));
     Value::Object(all)
+}
+
+/// Rewrites a choice of strings as an `enum`. A client of openapi-python-client accepts only the first of a `oneOf`.
+fn merge_constants(schema: &mut Value) {
+    let Some(choices) = schema
+        .get("oneOf")
+        .and_then(Value::as_array)
+        .filter(|all| all.iter().all(|it| it["const"].is_string()))
+    else {
+        return;
+    };
+    let text = |value: &Value| value.as_str().unwrap().to_owned();
+    let items =
+        choices.iter().map(|it| format!("\n* `{}`: {}", text(&it["const"]), text(&it["description"])));
+    let description = format!("{}\n{}", text(&schema["description"]), String::from_iter(items));
+    let names = Value::from_iter(choices.iter().map(|it| it["const"].clone()));
+    *schema = json!({ "description": description, "type": "string", "enum": names });
 }
 
 #[test]
