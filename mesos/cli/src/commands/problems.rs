@@ -1,10 +1,12 @@
 //! `mesos problems`: the jobs and agents that need attention.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Result, anyhow};
 use mesos_api::ext::v1 as ext;
 use mesos_api::ext::v1::response::list_absent_agents::agent::State;
+use mesos_api::v1::FrameworkId;
 use mesos_api::v1::master::Call;
 use mesos_jobs::view::{BrokenJob, ServerStatus};
 use serde::Serialize;
@@ -36,11 +38,12 @@ impl Problem {
 pub(super) async fn problems(args: &Server) -> Result<Vec<u8>> {
     let master = Api::master(&args.master).await?;
     let mut problems = Vec::new();
+    let frameworks = job_frameworks(&master).await?;
     let has_server = !args.addresses.server.is_empty()
-        || !job_frameworks(&master).await?.is_empty()
+        || !frameworks.is_empty()
         || Client::default_server_responds(&args.master).await?;
     if has_server {
-        let found = timeout(JOBS_TIMEOUT, of_jobs(args)).await;
+        let found = timeout(JOBS_TIMEOUT, of_jobs(args, &frameworks)).await;
         match found.unwrap_or_else(|_| Err(anyhow!("the job server did not respond within {JOBS_TIMEOUT:?}")))
         {
             Ok(found) => problems = found,
@@ -63,7 +66,7 @@ pub(super) async fn problems(args: &Server) -> Result<Vec<u8>> {
     Ok(table(["KIND", "NAME", "STATE", "REASON"], &Vec::from_iter(problems.iter().map(row))).into())
 }
 
-async fn of_jobs(args: &Server) -> Result<Vec<Problem>> {
+async fn of_jobs(args: &Server, frameworks: &BTreeSet<FrameworkId>) -> Result<Vec<Problem>> {
     let client = Client::new(args).await?;
     let server: ServerStatus = client.get("server").await?;
     let mut problems = Vec::new();
@@ -72,6 +75,11 @@ async fn of_jobs(args: &Server) -> Result<Vec<Problem>> {
     for BrokenJob { summary, reason } in client.get_recent::<Vec<_>>("problems").await? {
         problems.push(Problem::new("job", &summary.name, &summary.state.to_string(), &reason));
     }
+    // A server that is disconnected may not know its own framework.
+    let others =
+        frameworks.iter().filter(|id| server.framework_id.as_ref().is_some_and(|own| *own != id.value));
+    let reason = "this framework claims to be another job server; to check its jobs, name it with --server";
+    problems.extend(others.map(|id| Problem::new("job server", &id.value, "unchecked", reason)));
     Ok(problems)
 }
 

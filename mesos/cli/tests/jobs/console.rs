@@ -122,6 +122,9 @@ fn default_server_is_shown_and_an_impostor_is_never_contacted() {
     browser.shows("1 unverified framework claims");
     browser.shows("web\tdeploying");
     assert!(!browser.text().contains("Enter your password"));
+    browser.open(&format!("http://{master}/#/"));
+    browser.shows("The jobs of 1 of 2 job servers are not checked");
+    assert!(shell.output("problems").contains("unchecked"));
     assert_eq!(browser.console_errors(), [""; 0]);
 
     assert_eq!(get_json(&master, &format!("/job-reads/{ip}:5052/jobs"))[0]["name"], "web");

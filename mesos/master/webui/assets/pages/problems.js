@@ -65,9 +65,6 @@ function rowsOf(all, kind, href) {
  */
 async function ofJobs(all, known, signal) {
   const trusted = all.filter((it) => it.relayed_to);
-  if (trusted.length === 0 && all.length > 0) {
-    return [{ name: 'Job server', href: '#/jobs', state: stateBadge('unknown'), reason: 'Jobs are not shown, because the master trusts no job server.' }];
-  }
   const lists = await Promise.all(trusted.map(async (listed) => {
     const server = JobServer.of(listed, all, signal);
     try {
@@ -80,7 +77,9 @@ async function ofJobs(all, known, signal) {
       return [{ name: 'Job server', href: '#/jobs', state: stateBadge('unreachable'), reason: /** @type {Error} */ (error).message }, ...old];
     }
   }));
-  return lists.flat();
+  const skipped = all.length - trusted.length;
+  const reason = `The jobs of ${skipped} of ${all.length} job servers are not checked, because the master does not trust them. See --job_server_addresses.`;
+  return [...lists.flat(), ...(skipped > 0 ? [{ name: 'Job server', href: '#/jobs', state: badge('unchecked', 'off', undefined), reason }] : [])];
 }
 
 /** @type {(server: JobServer) => Promise<BrokenJob[]>} */
