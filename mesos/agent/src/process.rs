@@ -114,6 +114,8 @@ pub(crate) struct AgentProcess {
     pub(crate) claims: Claims,
     pub(crate) admissions: crate::admissions::Admissions,
     pub(crate) latest_destroy: crate::latest_destroy::LatestDestroy,
+    /// Publishes the agent's ID once it has registered.
+    pub(crate) registered_id: watch::Sender<Option<String>>,
     /// Publishes the outcome when the agent exits.
     pub(crate) finished: watch::Sender<Option<Result<(), String>>>,
 }

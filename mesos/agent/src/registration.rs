@@ -279,6 +279,8 @@ impl AgentProcess {
         if let Some(timer) = self.registration.ping.take() {
             timer.cancel();
         }
+        let id = self.workload.info().id.as_ref().map(|id| id.value.clone());
+        self.registered_id.send_if_modified(|known| std::mem::replace(known, id.clone()) != id);
         let wait = self.registration.ping_timeout;
         self.registration.ping = Some(cx.delay(wait, |agent, cx| {
             warn!("no ping from the master within the timeout; reregistering");

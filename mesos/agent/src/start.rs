@@ -120,7 +120,16 @@ pub(crate) async fn spawn(
             .await?
         }
     };
-    os::serve_dns(node, &flags, (&helper, broken_mappings), &*detector, identity.credential.as_ref()).await?;
+    let (id_sender, agent_id) = watch::channel(None);
+    os::serve_dns(
+        node,
+        &flags,
+        (&helper, broken_mappings),
+        agent_id,
+        &*detector,
+        identity.credential.as_ref(),
+    )
+    .await?;
     let containerizer =
         os::compose_with_docker(node, &flags, &options, parts.docker_executor, containerizer).await?;
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
@@ -214,6 +223,7 @@ pub(crate) async fn spawn(
         admissions: Default::default(),
         latest_destroy,
         finished: finished_sender,
+        registered_id: id_sender,
     };
     Ok((node.spawn_as(&id, process)?, finished))
 }

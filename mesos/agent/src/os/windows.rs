@@ -207,6 +207,7 @@ pub(crate) async fn serve_dns(
     _: &Node,
     _: &AgentFlags,
     _: (&Helper, tokio::sync::watch::Receiver<mesos_containerizer_api::BrokenMappings>),
+    _: tokio::sync::watch::Receiver<Option<String>>,
     _: &dyn mesos_coordination::MasterDetector,
     _: Option<&mesos_auth::Credential>,
 ) -> Result<(), StartError> {

@@ -1,7 +1,7 @@
 //! Finds the job servers, and follows their feeds.
 
 use std::collections::BTreeMap;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -60,7 +60,7 @@ pub(crate) struct Follower {
     pub(crate) client: Client,
     pub(crate) credentials: HeaderMap,
     pub(crate) scheme: &'static str,
-    pub(crate) address: IpAddr,
+    pub(crate) agent_id: watch::Receiver<Option<String>>,
     pub(crate) broken_mappings: watch::Receiver<BrokenMappings>,
     pub(crate) metrics: Arc<Metrics>,
 }
@@ -137,13 +137,16 @@ impl Follower {
         let mut position = String::new();
         let mut was_working = None;
         let mut broken_mappings = self.broken_mappings.clone();
+        let mut agent_id = self.agent_id.clone();
         let mut failures = 0_u32;
         let mut stale = None;
         loop {
-            let report = self.report(&broken_mappings.borrow_and_update());
+            let report =
+                Self::report(agent_id.borrow_and_update().clone(), &broken_mappings.borrow_and_update());
             let outcome = tokio::select! {
                 outcome = self.poll(&source, &position, report) => outcome,
                 Ok(()) = broken_mappings.changed() => continue,
+                Ok(()) = agent_id.changed() => continue,
             };
             let is_news = was_working.replace(outcome.is_ok()) != Some(outcome.is_ok());
             match outcome {
@@ -174,10 +177,10 @@ impl Follower {
         }
     }
 
-    fn report(&self, broken: &BrokenMappings) -> Option<HeaderValue> {
+    fn report(agent_id: Option<String>, broken: &BrokenMappings) -> Option<HeaderValue> {
         let is_allowed = |character: &char| character.is_ascii_graphic() || *character == ' ';
         let report = DeadPorts {
-            address: self.address,
+            agent_id: agent_id?,
             ports: broken.host_ports.iter().copied().take(DEAD_PORTS_MAX).collect(),
             reason: broken.reason.chars().filter(is_allowed).take(REASON_CHARACTERS_MAX).collect(),
         };

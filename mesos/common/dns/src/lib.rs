@@ -49,8 +49,8 @@ pub struct Options {
     pub client: Client,
     /// The headers that authenticate the agent to a job server which the master has verified.
     pub credentials: HeaderMap,
-    /// The agent's address.
-    pub address: IpAddr,
+    /// The agent's ID, once it has registered.
+    pub agent_id: watch::Receiver<Option<String>>,
     /// The agent's ports that do not work, which job servers must not publish.
     pub broken_mappings: watch::Receiver<BrokenMappings>,
     /// The process that takes over the first listener while the agent is down.
@@ -79,7 +79,7 @@ pub async fn start(node: &Node, options: Options) -> Result<(), ListenError> {
         master,
         client,
         credentials,
-        address,
+        agent_id,
         broken_mappings,
         mut standby,
     } = options;
@@ -114,7 +114,7 @@ pub async fn start(node: &Node, options: Options) -> Result<(), ListenError> {
     node.run_io(Arc::clone(&store).keep_saving());
     let gauges = metrics.register(node);
     let follower =
-        follower::Follower { store, client, credentials, scheme, address, broken_mappings, metrics };
+        follower::Follower { store, client, credentials, scheme, agent_id, broken_mappings, metrics };
     node.run_io(async move {
         let _gauges = gauges;
         follower.run(master).await;

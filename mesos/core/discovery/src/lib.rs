@@ -10,7 +10,6 @@ pub mod dns;
 mod feed;
 
 use std::collections::BTreeSet;
-use std::net::IpAddr;
 
 pub use directory::{Directory, Instance, Task};
 pub use feed::{Feed, Update};
@@ -34,8 +33,8 @@ pub const DEAD_PORTS_HEADER: &str = "mesos-dead-ports";
 /// The ports of an agent that should lead to a container, and do not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeadPorts {
-    /// The agent's address.
-    pub address: IpAddr,
+    /// The agent's ID. Several agents can have one address.
+    pub agent_id: String,
     /// The ports, which are none if all work.
     pub ports: BTreeSet<u16>,
     /// Why the agent cannot repair them.

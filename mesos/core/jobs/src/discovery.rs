@@ -49,19 +49,18 @@ impl Job {
 impl Scheduler {
     /// Returns whether an agent's report can change anything. Agents repeat it with each request.
     pub fn is_affected_by(&self, report: &DeadPorts) -> bool {
-        !report.ports.is_empty() || self.agents_with_dead_ports.contains(&report.address)
+        !report.ports.is_empty() || self.agents_with_dead_ports.contains(&report.agent_id)
     }
 
     /// Takes the tasks behind these ports out of discovery, and returns the agent's other tasks to it.
     pub(crate) fn set_dead_ports(&mut self, report: &DeadPorts, now: Time) {
         if report.ports.is_empty() {
-            self.agents_with_dead_ports.remove(&report.address);
+            self.agents_with_dead_ports.remove(&report.agent_id);
         } else {
-            self.agents_with_dead_ports.insert(report.address);
+            self.agents_with_dead_ports.insert(report.agent_id.clone());
         }
-        let address = report.address.to_string();
         for (name, job) in &mut self.state.jobs {
-            for task in job.tasks_mut().filter(|task| task.address == address) {
+            for task in job.tasks_mut().filter(|task| task.agent == report.agent_id) {
                 let port = task.ports.values().find(|port| report.ports.contains(port));
                 let problem = port
                     .map(|port| format!("port {port} of its agent does not lead to it: {}", report.reason));

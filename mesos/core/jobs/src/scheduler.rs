@@ -157,7 +157,7 @@ pub struct Scheduler {
     pub(crate) must_publish_all: bool,
     /// Each job whose file was applied by a caller who may manage its inherited tasks of this user.
     pub(crate) approved_claims: BTreeSet<(String, String)>,
-    pub(crate) agents_with_dead_ports: BTreeSet<std::net::IpAddr>,
+    pub(crate) agents_with_dead_ports: BTreeSet<String>,
     /// Collects the effects of events until the next step.
     pub(crate) step: Step,
     /// Whether the replayed log must be replaced by a snapshot.

@@ -63,6 +63,7 @@ pub(crate) async fn serve(
     node: &Node,
     flags: &AgentFlags,
     (helper, broken_mappings): (&Helper, watch::Receiver<BrokenMappings>),
+    agent_id: watch::Receiver<Option<String>>,
     detector: &dyn MasterDetector,
     credential: Option<&Credential>,
 ) -> Result<(), StartError> {
@@ -87,7 +88,7 @@ pub(crate) async fn serve(
         master: watch_leader(detector),
         client: client_of(node),
         credentials,
-        address: node.address().ip(),
+        agent_id,
         broken_mappings,
         standby: standby(flags, helper),
     };

@@ -73,15 +73,14 @@ fn task_behind_a_dead_port_leaves_discovery_and_keeps_running() {
     let mut harness = Harness::new(&["10.0.0.1"]);
     harness.apply("command = 'a'; count = 2; ports.http = 0").run(15);
     let (before, tasks) = (records(&harness), harness.tasks());
-    let report = |ports: &[u16]| {
-        let ports = ports.iter().copied().collect();
-        Event::DeadPorts(mesos_discovery::DeadPorts {
-            address: [10, 0, 0, 1].into(),
-            ports,
-            reason: "no rule".into(),
-        })
+    let agent = harness.status().instances[0].agent_id.clone().unwrap();
+    let report_of = |agent: &str, ports: &[u16]| {
+        let (agent_id, ports) = (agent.to_owned(), ports.iter().copied().collect());
+        Event::DeadPorts(mesos_discovery::DeadPorts { agent_id, ports, reason: "no rule".into() })
     };
+    let report = |ports: &[u16]| report_of(&agent, ports);
     harness.send(report(&[1002])).run(100);
+    harness.send(report_of("neighbor", &[1000, 1001])).send(report_of("neighbor", &[])).run(1);
     assert_eq!(records(&harness), before[..1]);
     assert_eq!(harness.scheduler.endpoints(None, None, &|_| true).unwrap().len(), 1);
     assert_eq!(harness.state(), mesos_jobs::view::JobState::Degraded);
