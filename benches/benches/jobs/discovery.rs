@@ -80,7 +80,7 @@ async fn start_dns(node: &Node, master: SocketAddr, directory: &Path) -> UdpSock
         master: watch::channel(Some(master)).1,
         client: libprocess::http::Client::builder().build(),
         credentials: Default::default(),
-        address: address.ip(),
+        agent_id: watch::channel(None).1,
         broken_mappings: watch::channel(Default::default()).1,
         standby: None,
     };
