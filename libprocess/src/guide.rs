@@ -10,7 +10,7 @@
 //! | [`backpressure`] | bounded mailboxes, and messages that are not delivered |
 //! | [`http`] | routes on actors, and tower and axum services, including WebSocket |
 //! | [`grpc`] | gRPC clients and servers |
-//! | [`remote`] | messages and calls between machines |
+//! | [`remote`] | messages and calls between machines, and keyed actors across them |
 //! | [`observability`] | logs, distributed tracing and queue statistics |
 //! | [`testing`] | tokio's paused time and a virtual clock |
 //! | [`simulation`] | many nodes, faults and schedules, reproducible from a seed |

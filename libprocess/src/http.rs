@@ -103,6 +103,8 @@ pub use files::files;
 pub use hyper::header;
 pub use hyper::{HeaderMap, Method, StatusCode};
 pub use libprocess_stout::recordio;
+#[cfg(feature = "remote")]
+pub(crate) use messages::duplex::{CONTROL_ID, DuplexService, DuplexSink, DuplexStream};
 pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
 pub(crate) use messages::message::{OptionalHeaders, append_message, encode_with, message_bytes};
@@ -112,10 +114,14 @@ pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};
 pub use route::Route;
 pub use server::admission::{Admission, BodyPolicy};
+pub(crate) use server::connection::Server;
 #[cfg(feature = "remote")]
 pub(crate) use server::keep_alive::{KEEPALIVE_TIME, keep_alive};
 pub use server::limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTES_MAX};
+#[cfg(feature = "remote")]
+pub(crate) use server::peer::{RawStream, Transport};
 pub use server::serve;
+pub(crate) use server::serve_on;
 pub use server::service::Service;
 pub use tower::ServiceBody;
 

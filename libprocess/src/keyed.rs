@@ -57,7 +57,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use crate::address::Mailbox;
+use crate::address::{Mailbox, waits};
 use crate::bounded::{Bound, Capacity};
 use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, ChildSpec, Shutdown};
@@ -129,6 +129,11 @@ impl<K: Key, P: Process> Keyed<K, P> {
         self.0.managed.active()
     }
 
+    /// Returns whether the calling code is an async handler or an async hook of one of these actors.
+    pub fn is_caller(&self) -> bool {
+        waits::current_actor().is_some_and(|actor| self.0.managed.has_worker(actor))
+    }
+
     /// Stops the actor of a key gracefully, after the messages that are queued now. Later messages go to a successor,
     /// unless the actor must [wait for its turn](self#many-stops-at-once) and handles them meanwhile.
     ///
@@ -146,6 +151,12 @@ impl<K: Key, P: Process> Keyed<K, P> {
     /// if an actor has failed meanwhile, or if the timeout has cut off an actor or a queued message.
     pub fn shutdown(&self) -> Future<()> {
         self.0.managed.shutdown()
+    }
+
+    /// Rejects new messages, drops the queued ones, and [terminates](crate::Pid::terminate) all actors without running
+    /// their [`on_stop`](Process::on_stop).
+    pub fn terminate(&self) {
+        self.0.managed.terminate();
     }
 }
 

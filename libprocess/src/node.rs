@@ -354,7 +354,7 @@ impl Node {
     pub(crate) fn deliver(&self, from: Upid, id: &str, name: String, body: Bytes) -> bool {
         #[cfg(feature = "remote")]
         if crate::remote::is_ask_message(&name) {
-            self.receive_ask_message(from, id, &name, body);
+            self.receive_ask_message(from.into(), id, &name, body);
             return true;
         }
         let Some(process) = self.process(id) else {

@@ -8,6 +8,8 @@
 //! has read everything from the previous one. If the previous connection broke, the peer may still have
 //! unread messages from it, and delivers those first.
 //!
+//! With [`NodeBuilder::duplex`](crate::NodeBuilder::duplex), two nodes share one connection in both directions.
+//!
 //! A [`RemotePid`] sends a typed [`Request`] and waits for its reply.
 //!
 //! For tests, [`Faults`] drops, delays and duplicates messages between nodes. A custom [`Network`], such as a
@@ -15,6 +17,7 @@
 
 mod ask;
 mod backpressure;
+mod duplex;
 mod faults;
 mod links;
 mod monitors;
@@ -31,24 +34,27 @@ mod token;
 use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
+pub(crate) use ask::Caller;
 #[cfg(feature = "serde")]
 pub use ask::codec::Json;
 #[cfg(feature = "prost")]
 pub use ask::codec::Protobuf;
 pub use ask::codec::{Codec, Request};
 pub use ask::error::AskError;
+pub use ask::raw::{Admission, RawRequest};
 pub use ask::remote_pid::RemotePid;
 pub(crate) use ask::server::IncomingRequest;
 pub(crate) use ask::wire::is_ask_message;
 use bytes::Bytes;
+use duplex::{Channel, DirectWrite, Duplex};
 pub use faults::{Direction, Fault, Faults, InFlightMessage, Rule};
 use network::CustomNetwork;
 pub use network::{Network, Port};
 use parking_lot::Mutex;
-use peer::{ALL_PENDING_BYTES_MAX, Peer, Stage};
+use peer::{ALL_PENDING_BYTES_MAX, Outgoing, Peer, Stage};
 pub(crate) use settings::Settings;
 use task::Task;
 use tokio::sync::watch;
@@ -83,6 +89,8 @@ pub(crate) struct Remote {
     tokens: token::Tokens,
     outgoing: ask::client::OutgoingAsks,
     incoming: ask::server::IncomingAsks,
+    routers: ask::raw::Routers,
+    asks_pid: OnceLock<Upid>,
 }
 
 /// The transport for messages and links.
@@ -107,7 +115,10 @@ pub(crate) struct Sockets {
     routes: Mutex<HashMap<SocketAddr, SocketAddr>>,
     /// The total number of bytes queued for all peers.
     pending_bytes: Arc<AtomicUsize>,
-    /// Each connection's task holds a receiver.
+    duplex: Option<Duplex>,
+    /// The same for the replies that wait in duplex connections.
+    reply_bytes: Arc<AtomicUsize>,
+    /// Each connection's task holds a receiver, which is notified when the node shuts down.
     tasks: watch::Sender<()>,
 }
 
@@ -129,6 +140,7 @@ pub(crate) enum Owner {
 #[derive(Default)]
 struct Peers {
     by_address: HashMap<SocketAddr, Peer>,
+    incoming: duplex::Incoming,
     connections: u64,
     closed: bool,
     /// Whether the warning about the connection limit has been logged.
@@ -136,19 +148,33 @@ struct Peers {
 }
 
 impl Transport {
-    fn sockets(tls: Option<Tls>, policy: Option<Arc<dyn AccessPolicy>>, closed: bool) -> Self {
-        let runtime = tokio::runtime::Handle::current();
-        let peers = Mutex::new(Peers { closed, ..Peers::default() });
-        let (pending_bytes, tasks) = (Arc::default(), watch::Sender::new(()));
-        let routes = Mutex::default();
-        Self::Sockets(Arc::new(Sockets { runtime, tls, policy, peers, routes, pending_bytes, tasks }))
+    fn sockets(
+        tls: Option<Tls>,
+        policy: Option<Arc<dyn AccessPolicy>>,
+        duplex: Option<Duplex>,
+        closed: bool,
+    ) -> Self {
+        Self::Sockets(Arc::new(Sockets {
+            runtime: tokio::runtime::Handle::current(),
+            tls,
+            policy,
+            peers: Mutex::new(Peers { closed, ..Peers::default() }),
+            routes: Mutex::default(),
+            pending_bytes: Arc::default(),
+            duplex,
+            reply_bytes: Arc::default(),
+            tasks: watch::Sender::new(()),
+        }))
     }
 
     #[inline]
-    fn send(&self, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
-        match self {
-            Self::Sockets(sockets) => sockets.send(from, to, name, body),
-            Self::Custom(custom) => custom.send(from, to, name, body),
+    fn send(&self, via: Option<&Arc<Channel>>, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
+        match (self, via) {
+            (Self::Sockets(sockets), Some(channel)) => sockets.reply(channel, from, to, name, body),
+            (Self::Sockets(sockets), None) => {
+                _ = sockets.send(Purpose::Message, from, to, name, body, |_| ())
+            }
+            (Self::Custom(custom), _) => custom.send(from, to, name, body),
         }
     }
 
@@ -175,7 +201,15 @@ impl Remote {
             Transport::Sockets(_) => None,
             Transport::Custom(custom) => custom.network.incarnation(),
         });
-        Self { transport, faults, tokens, outgoing: Default::default(), incoming: Default::default() }
+        Self {
+            transport,
+            faults,
+            tokens,
+            outgoing: Default::default(),
+            incoming: Default::default(),
+            routers: Default::default(),
+            asks_pid: OnceLock::new(),
+        }
     }
 
     /// Attaches a custom network to its node.
@@ -191,26 +225,33 @@ impl Remote {
     }
 
     pub(crate) fn send(&self, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
+        self.send_via(None, from, to, name, body);
+    }
+
+    /// Sends a message. A reply uses `via`, the duplex connection of its request, while that is open.
+    fn send_via(&self, via: Option<&Arc<Channel>>, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
         if body.len() > MESSAGE_BYTES_MAX {
             warn!(name, to = %to, bytes = body.len(), "dropping message that exceeds the maximum message size");
             return;
         }
-        let Some((faults, clock)) = &self.faults else { return self.transport.send(from, to, name, body) };
+        let Some((faults, clock)) = &self.faults else {
+            return self.transport.send(via, from, to, name, body);
+        };
         match faults.apply(&InFlightMessage { direction: Direction::Sent, from, to, name, body }) {
-            None => self.transport.send(from, to, name, body),
+            None => self.transport.send(via, from, to, name, body),
             Some(Fault::Drop) => {}
             Some(Fault::Duplicate) => {
-                self.transport.send(from, to, name, body);
-                self.transport.send(from, to, name, body);
+                self.transport.send(via, from, to, name, body);
+                self.transport.send(via, from, to, name, body);
             }
             Some(Fault::Delay(wait)) => {
                 let (from, to, name, body) = (from.clone(), to.clone(), name.to_owned(), body.to_vec());
-                let transport = self.transport.downgrade();
+                let (transport, via) = (self.transport.downgrade(), via.cloned());
                 let origin = trace::origin();
                 clock.after(wait, move || {
                     let _there = origin.as_deref().map(trace::Origin::enter);
                     if let Some(transport) = transport.upgrade() {
-                        transport.send(&from, &to, &name, &body);
+                        transport.send(via.as_ref(), &from, &to, &name, &body);
                     }
                 });
             }
@@ -277,29 +318,79 @@ impl Sockets {
             peers.closed = true;
             peers.by_address.values().for_each(|peer| peer.signals.work.notify_one()); // Skip the idle timeout.
         }
+        self.tasks.send_replace(());
         if tokio::time::timeout(CLOSE_WAIT_MAX, self.tasks.closed()).await.is_err() {
             let peers = self.peers.lock();
             peers.by_address.values().for_each(|peer| peer.signals.abort.notify_one());
         }
     }
 
-    fn send(self: &Arc<Self>, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
+    /// Queues a message, after calling `prepare` under the same lock. Returns `None` if no connection is possible.
+    fn send<R>(
+        self: &Arc<Self>,
+        purpose: Purpose,
+        from: &Upid,
+        to: &Upid,
+        name: &str,
+        body: &[u8],
+        prepare: impl FnOnce(&mut Peer) -> R,
+    ) -> Option<R> {
+        let message = self.encode(from, to.address(), to.id(), name, body);
+        let (prepared, disconnected) =
+            self.with_peer(to.address(), purpose, |peer| (prepare(peer), peer.enqueue(message)))?;
+        self.enforce_queue_limits(to, disconnected);
+        Some(prepared)
+    }
+
+    /// Sends a reply on the connection of its request.
+    fn reply(self: &Arc<Self>, channel: &Arc<Channel>, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
+        // If the connection also carries the other messages, the reply must stay in their order.
+        if channel.is_leased() {
+            let message = self.encode(from, channel.address, to.id(), name, body);
+            let mut peers = self.peers.lock();
+            if let Some(peer) =
+                peers.by_address.get_mut(&channel.address).filter(|peer| peer.is_carried_by(channel))
+            {
+                let disconnected = peer.enqueue(message);
+                drop(peers);
+                return self.enforce_queue_limits(to, disconnected);
+            }
+        }
+        if !channel.reply(to.id(), name, body) {
+            self.send(Purpose::Message, from, to, name, body, |_| ());
+        }
+    }
+
+    /// Returns the right to write a reply at once, if nothing must precede it.
+    fn direct_reply(&self, channel: &Arc<Channel>, body: &[u8]) -> Option<DirectWrite> {
+        if channel.is_leased()
+            && let Some(peer) =
+                self.peers.lock().by_address.get(&channel.address).filter(|peer| peer.is_carried_by(channel))
+        {
+            return peer.direct_write(body);
+        }
+        channel.direct_write(body)
+    }
+
+    fn encode<'a>(
+        &self,
+        from: &'a Upid,
+        address: SocketAddr,
+        to_id: &'a str,
+        name: &'a str,
+        body: &'a [u8],
+    ) -> Outgoing<'a> {
         let trace = trace::outgoing();
-        let long = (body.len() >= LONG_BODY_BYTES_MIN).then(|| {
-            let token = self.token(to.address());
-            encode_with(
-                &from.to_string(),
-                to.id(),
-                name,
-                body,
-                OptionalHeaders { trace, token: token.as_deref() },
-            )
-        });
-        let disconnected = self.with_peer(to.address(), Purpose::Message, |peer| match long {
-            Some(message) => peer.push(message),
-            None => peer.append(from, to.id(), name, body, trace),
-        });
-        if disconnected == Some(true) {
+        if body.len() < LONG_BODY_BYTES_MIN {
+            return Outgoing::Short { from, to_id, name, body, trace };
+        }
+        let token = self.token(address);
+        let headers = OptionalHeaders { trace, token: token.as_deref() };
+        Outgoing::Encoded(encode_with(&from.to_string(), to_id, name, body, headers))
+    }
+
+    fn enforce_queue_limits(&self, to: &Upid, has_disconnected: bool) {
+        if has_disconnected {
             warn!(to = %to, "disconnecting slow peer: send queue is full");
         }
         if self.pending_bytes.load(Ordering::Relaxed) > ALL_PENDING_BYTES_MAX {
@@ -335,7 +426,8 @@ impl Sockets {
             return Some(f(peer));
         }
         let mut evicted = None;
-        if peers.by_address.len() >= open_files::for_outgoing() {
+        // An incoming connection needs no further file descriptor.
+        if peers.by_address.len() >= open_files::for_outgoing() + peers.incoming.proven_count() {
             if !std::mem::replace(&mut peers.is_full, true) {
                 warn!(%address, "outgoing connection limit reached; raise the open file limit (ulimit -n)");
             }
@@ -365,6 +457,7 @@ impl Sockets {
             sockets: Arc::clone(self),
             signals: peer.signals.clone(),
             predecessor: Mutex::new(predecessor),
+            replaced: Mutex::new(peer.channel.clone().filter(|channel| channel.is_open())),
             _ends: ends,
             _alive: self.tasks.subscribe(),
         }
@@ -394,8 +487,20 @@ impl Peers {
 impl Node {
     /// Delivers a message from another node. Returns whether the recipient exists.
     pub(crate) fn receive(&self, from: &Upid, id: &str, name: &str, body: Bytes) -> bool {
+        self.receive_via(None, from, id, name, body)
+    }
+
+    /// Like [`Node::receive`]. `via` is the duplex connection on which the message has arrived, if any.
+    fn receive_via(
+        &self,
+        via: Option<&Arc<Channel>>,
+        from: &Upid,
+        id: &str,
+        name: &str,
+        body: Bytes,
+    ) -> bool {
         self.prepare_monitors(id);
-        let deliver = |body| self.deliver(from.clone(), id, name.to_owned(), body);
+        let deliver = |body| self.deliver_via(via, from.clone(), id, name, body);
         let Some((faults, clock)) = &self.remote().faults else { return deliver(body) };
         let to = Upid::new(id, self.address());
         match faults.apply(&InFlightMessage {
@@ -410,15 +515,23 @@ impl Node {
             Some(Fault::Duplicate) => deliver(body.clone()) && deliver(body),
             Some(Fault::Delay(wait)) => {
                 let (node, from, name) = (self.downgrade(), from.clone(), name.to_owned());
-                let origin = trace::origin();
+                let (origin, via) = (trace::origin(), via.cloned());
                 clock.after(wait, move || {
                     let _there = origin.as_deref().map(trace::Origin::enter);
                     if let Some(node) = node.upgrade() {
-                        node.deliver(from, to.id(), name, body);
+                        node.deliver_via(via.as_ref(), from, to.id(), &name, body);
                     }
                 });
                 true
             }
         }
+    }
+
+    fn deliver_via(&self, via: Option<&Arc<Channel>>, from: Upid, id: &str, name: &str, body: Bytes) -> bool {
+        if !is_ask_message(name) {
+            return self.deliver(from, id, name.to_owned(), body);
+        }
+        self.receive_ask_message(Caller { pid: from, via: via.cloned() }, id, name, body);
+        true
     }
 }

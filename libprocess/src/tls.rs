@@ -36,6 +36,7 @@ use files::Stamps;
 use openssl::ssl::{SslAcceptor, SslConnector};
 use parking_lot::Mutex;
 use revocation::Revoked;
+pub(crate) use revocation::Session;
 pub use settings::Settings;
 pub(crate) use stream::{Accepted, Subject};
 use tokio::sync::Notify;

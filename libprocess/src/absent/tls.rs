@@ -8,3 +8,24 @@ pub enum Tls {}
 impl Tls {
     pub(crate) async fn watch_files(&self) {}
 }
+
+/// The certificates of a connection. Uninhabited, like [`Tls`].
+#[cfg(feature = "http")]
+#[derive(Clone)]
+pub(crate) enum Session {}
+
+#[cfg(feature = "http")]
+#[cfg_attr(not(feature = "remote"), allow(dead_code))] // The server only watches for revocations.
+impl Session {
+    pub(crate) fn verified_certificate(&self) -> Option<std::sync::Arc<crate::http::Certificate>> {
+        match *self {}
+    }
+
+    pub(crate) fn requires_certificate(&self) -> bool {
+        match *self {}
+    }
+
+    pub(crate) async fn revoked(&self) {}
+
+    pub(crate) async fn outdated(&self) {}
+}

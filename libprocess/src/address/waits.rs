@@ -60,6 +60,11 @@ pub(crate) fn in_handler<T>(lifecycle: &Lifecycle, actor: usize, poll: impl FnOn
     poll()
 }
 
+/// Returns the identity of the actor whose async handler or hook this thread is polling.
+pub(crate) fn current_actor() -> Option<usize> {
+    HANDLER.get().map(|handler| handler.actor)
+}
+
 /// Removes the edges of a handler that has ended. It may have stored an ask that it began to await.
 #[inline]
 pub(crate) fn end_handler(lifecycle: &Lifecycle, actor: usize) {
@@ -81,7 +86,7 @@ pub(super) fn record(
     ticket: &Arc<Ticket>,
     probe: &dyn Fn() -> Option<Probe>,
 ) -> Result<(), Vec<String>> {
-    let waiter = HANDLER.get().map(|handler| handler.actor);
+    let waiter = current_actor();
     // Another task may have taken over the ask.
     wait.take_if(|wait| Some(wait.waiter) != waiter);
     let Some(waiter) = waiter else { return Ok(()) };

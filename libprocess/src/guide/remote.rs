@@ -123,5 +123,22 @@
 //! other node, unless you let a started handler [run to completion](crate::remote::RemotePid::run_to_completion). A restarted caller never receives a
 //! reply meant for its predecessor. Remote calls work over TLS and in the simulator, but not with C++ nodes.
 //!
-//! Replies arrive on the caller's own port. Across machines, both nodes must therefore
-//! [bind](crate::NodeBuilder::bind) to a reachable address instead of the default, which is loopback.
+//! # One connection
+//!
+//! By default, each node sends on a connection that it has opened, as C++ libprocess does. Replies then arrive on the
+//! caller's own port, so both nodes must [bind](crate::NodeBuilder::bind) to a reachable address instead of loopback.
+//!
+//! Nodes with [`duplex`](crate::NodeBuilder::duplex) share one connection instead. Use it in new programs: a caller
+//! behind NAT gets its replies, asks are faster, heartbeats detect a peer that hangs, and a request that could not be sent
+//! [says so](crate::remote::AskError::NotSent). Such a node still works with all others.
+//!
+//! ```
+//! # libprocess::run(async {
+//! let node = libprocess::Node::builder().duplex().start().await?;
+//! # std::io::Result::Ok(()) }).unwrap().unwrap();
+//! ```
+//!
+//! # One owner for each key
+//!
+//! The `libprocess-cluster` crate, in the directory `libprocess/cluster`, finds the nodes of a service and spreads
+//! [keyed actors](crate::keyed) and singletons over them. Its own guide has a complete example.

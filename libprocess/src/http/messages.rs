@@ -7,6 +7,8 @@
 
 mod date;
 pub(super) mod delivery_order;
+#[cfg_attr(not(feature = "remote"), allow(dead_code))] // Only nodes open such connections.
+pub(super) mod duplex;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
 pub(super) mod fuzz;
 mod head;
@@ -27,6 +29,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::watch;
 use tracing::debug;
 
+use self::duplex::{CONTROL_ID, DuplexSink};
 use self::head::{Found, Head, Part};
 use self::responses::Responses;
 use self::sender::Sender;
@@ -53,18 +56,33 @@ const PREALLOCATED_BYTES_MAX: usize = 1 << 20;
 
 /// The reason that the fast path ended.
 pub(super) enum End {
-    /// The input is not a plain message, and was pushed back to the [`Peer`].
+    /// The input is not a plain message.
     Other,
+    /// The peer has closed its side.
+    Closed,
     /// The server is shutting down.
     Stopped,
-    /// A message was rejected, and the peer was sent the reason.
-    Rejected,
+    /// A message must be rejected with this status and reason.
+    Rejected(StatusCode, &'static str),
+    /// The first message, which has not been delivered, offers the duplex protocol.
+    Offer(String),
+}
+
+/// What the connection carries in the other direction.
+enum Mode {
+    /// No message has arrived.
+    Undecided,
+    Responses,
+    Duplex(Arc<dyn DuplexSink>),
 }
 
 /// The message reader for one connection, starting at its first byte.
 pub(super) struct Messages {
     receiver: Arc<Receiver>,
     peer: Peer,
+    mode: Mode,
+    /// The node whose certificate has yet to be reported, once the policy accepts a message from it.
+    unreported: Option<SocketAddr>,
     head: Head,
     sender: Sender,
     /// Bytes that were read but not yet consumed.
@@ -92,6 +110,7 @@ enum Remainder {
     Other,
     /// A message that the service has not accepted.
     Unaccepted,
+    Offer(String),
 }
 
 impl Messages {
@@ -99,6 +118,8 @@ impl Messages {
         Self {
             peer: receiver.peer.clone(),
             receiver,
+            mode: Mode::Undecided,
+            unreported: None,
             head: Head::default(),
             sender: Sender::default(),
             buffer: BytesMut::new(),
@@ -116,7 +137,7 @@ impl Messages {
     /// # Errors
     ///
     /// Returns any I/O error on the connection.
-    pub(super) async fn run(mut self, stopped: &mut watch::Receiver<bool>) -> io::Result<End> {
+    pub(super) async fn run(&mut self, stopped: &mut watch::Receiver<bool>) -> io::Result<End> {
         loop {
             let left = self.take();
             let responses = self.responses.take();
@@ -124,12 +145,12 @@ impl Messages {
                 self.peer.set_phase(Phase::Idle);
                 self.rate = None;
                 self.share = Share::default();
-                if responses.is_empty() {
-                    // Without a response to carry it, each acknowledgment would be a packet of its own.
-                    self.peer.delay_acks();
-                } else {
+                if !responses.is_empty() {
                     self.peer.write_all(&responses).await?;
                     self.peer.flush().await?;
+                } else if matches!(self.mode, Mode::Responses) {
+                    // Without a response to carry it, each acknowledgment would be a packet of its own.
+                    self.peer.delay_acks();
                 }
             }
             drop(responses); // Free the buffer before a potentially long wait.
@@ -141,18 +162,16 @@ impl Messages {
                     self.receiver.position.wait_for_older(node).await;
                     continue;
                 }
-                Remainder::Unaccepted => {
-                    if self.resolve_verdict().await {
-                        continue;
-                    }
-                    return Ok(End::Rejected);
-                }
+                Remainder::Unaccepted => match self.resolve_verdict().await {
+                    Ok(()) => continue,
+                    Err(reason) => return Ok(End::Rejected(StatusCode::FORBIDDEN, reason)),
+                },
                 Remainder::Other if self.share.is_held() && self.buffer.len() > PUSHBACK_BYTES_MAX => {
-                    let text = "chunk is too large for a message with multiple chunks";
-                    self.peer.reject(StatusCode::BAD_REQUEST, text).await;
-                    return Ok(End::Rejected);
+                    let reason = "chunk is too large for a message with multiple chunks";
+                    return Ok(End::Rejected(StatusCode::BAD_REQUEST, reason));
                 }
-                Remainder::Other => return Ok(self.push_back()),
+                Remainder::Other => return Ok(End::Other),
+                Remainder::Offer(offer) => return Ok(End::Offer(offer)),
             }
             let read = tokio::select! {
                 biased;
@@ -162,20 +181,18 @@ impl Messages {
             match read {
                 Read::Some => {}
                 Read::End if self.share.is_held() => return Err(io::ErrorKind::UnexpectedEof.into()),
+                Read::End if self.buffer.is_empty() => return Ok(End::Closed),
                 // The HTTP server also handles truncated input.
-                Read::End => return Ok(self.push_back()),
-                Read::Rejected(status, text) => {
-                    self.peer.reject(status, text).await;
-                    return Ok(End::Rejected);
-                }
+                Read::End => return Ok(End::Other),
+                Read::Rejected(status, reason) => return Ok(End::Rejected(status, reason)),
             }
         }
     }
 
-    fn push_back(self) -> End {
+    /// Returns the unconsumed input to the [`Peer`].
+    pub(super) fn push_back(self) {
         self.peer.set_phase(Phase::Idle);
         self.peer.push_back(self.buffer);
-        End::Other
     }
 
     /// Delivers the complete messages in the buffer, and classifies the remaining bytes.
@@ -191,14 +208,40 @@ impl Messages {
                 Found::Part(part) => break Remainder::Part(part),
                 Found::Other => break Remainder::Other,
             };
+            match &self.mode {
+                Mode::Undecided => match self.head.offer.take() {
+                    Some(offer) if self.receiver.server.duplex.get().is_some() => {
+                        break Remainder::Offer(offer);
+                    }
+                    _ => self.mode = Mode::Responses,
+                },
+                Mode::Duplex(sink) if self.head.id == CONTROL_ID => {
+                    sink.control(&self.head.name, bytes.get(body).unwrap_or_default());
+                    self.delivered = true;
+                    taken += end;
+                    continue;
+                }
+                Mode::Responses | Mode::Duplex(_) => {}
+            }
             let other_node = self.sender.update(&self.head.from, self.receiver.address);
             if self.receiver.server.limits.require_peer_address_ip_match && !self.sender.is_from_peer() {
-                break Remainder::Other; // The HTTP server rejects it with an explanation.
+                if matches!(self.mode, Mode::Responses) {
+                    break Remainder::Other; // The HTTP server rejects it with an explanation.
+                }
+                debug!(
+                    from = self.head.from,
+                    "dropping a message that does not come from its sender's address"
+                );
+                self.delivered = true;
+                taken += end;
+                continue;
             }
             if other_node {
+                self.unreported = Some(self.sender.pid().address());
                 break Remainder::Of(self.sender.pid().address());
             }
-            if !take(&mut self.is_accepted) {
+            let is_exempt = matches!(&self.mode, Mode::Duplex(sink) if sink.is_exempt(&self.head.name));
+            if !take(&mut self.is_accepted) && !is_exempt {
                 let verdict = self.receiver.check_message(
                     self.sender.pid(),
                     &self.head.name,
@@ -208,6 +251,9 @@ impl Messages {
                     self.verdict = Some(verdict);
                     break Remainder::Unaccepted;
                 }
+            }
+            if let Some(node) = self.unreported.take_if(|_| !is_exempt) {
+                self.receiver.report_certificate(node);
             }
             let body = if body.len() <= COPIED_BYTES_MAX {
                 taken += end;
@@ -229,13 +275,20 @@ impl Messages {
         let (from, id, name) = (self.sender.pid(), self.head.id.as_str(), self.head.name.as_str());
         debug!(%from, id, name, bytes = body.len(), "received a message");
         let arrival = Arrival { from, sender: &self.head.from, id, name, body };
+        let deliver = || match &self.mode {
+            Mode::Duplex(sink) => {
+                sink.deliver(arrival);
+                None
+            }
+            Mode::Undecided | Mode::Responses => Some(self.receiver.server.service.deliver(arrival)),
+        };
         let delivery = match self.head.trace {
-            Some(trace) if trace::enabled() => trace.scope(|| self.receiver.server.service.deliver(arrival)),
-            _ => self.receiver.server.service.deliver(arrival),
+            Some(trace) if trace::enabled() => trace.scope(deliver),
+            _ => deliver(),
         };
         self.delivered = true;
         // Only this library sends these, and it discards responses, which would double the system calls of an ask.
-        if !crate::remote::is_ask_message(name) {
+        if let Some(delivery) = delivery.filter(|_| !crate::remote::is_ask_message(name)) {
             self.responses.add(delivery);
         }
     }
@@ -278,16 +331,13 @@ impl Messages {
         Ok(if read.await? == 0 { Read::End } else { Read::Some })
     }
 
-    /// Returns whether the next message is accepted, and responds if it is not.
-    async fn resolve_verdict(&mut self) -> bool {
-        let Some(verdict) = self.verdict.take() else { return false };
-        match verdict.resolve().await {
-            Ok(()) => self.is_accepted = true,
-            Err(reason) => {
-                self.peer.reject(StatusCode::FORBIDDEN, reason).await;
-            }
+    /// Waits for the verdict on the next message, and returns the reason if it is rejected.
+    async fn resolve_verdict(&mut self) -> Result<(), &'static str> {
+        if let Some(verdict) = self.verdict.take() {
+            verdict.resolve().await?;
+            self.is_accepted = true;
         }
-        self.is_accepted
+        Ok(())
     }
 }
 

@@ -25,6 +25,16 @@ pub trait AccessPolicy: fmt::Debug + Send + Sync + 'static {
         Verdict::Accept
     }
 
+    /// Returns whether a client certificate proves that its connection comes from the node at `claimed`. The node
+    /// at `own` then sends the messages for that address on this [duplex](crate::NodeBuilder::duplex) connection,
+    /// instead of connecting to it.
+    ///
+    /// A certificate names hosts, not ports. If two nodes with different certificates or keys appear at one address,
+    /// the proof is withdrawn, and links to that address break.
+    fn proves_address(&self, _own: SocketAddr, _claimed: SocketAddr, _certificate: &Certificate) -> bool {
+        false
+    }
+
     /// Returns the principal that sent the latest accepted message from a node.
     fn principal(&self, _node: SocketAddr) -> Option<String> {
         None

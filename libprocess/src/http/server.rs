@@ -67,7 +67,16 @@ pub async fn serve(
     tls: Option<Tls>,
     shutdown: impl Future<Output = ()>,
 ) {
-    let server = Server::new(service, limits);
+    serve_on(listener, Server::new(service, limits), tls, shutdown).await;
+}
+
+/// Like [`serve`], for a server that also reads the connections that its node opens.
+pub(crate) async fn serve_on(
+    listener: TcpListener,
+    server: Arc<Server>,
+    tls: Option<Tls>,
+    shutdown: impl Future<Output = ()>,
+) {
     let limits = &server.limits;
     let (stop, stopped) = watch::channel(false);
     let mut connections = JoinSet::new();
@@ -135,7 +144,7 @@ async fn serve_secure(
     server: Arc<Server>,
     mut stopped: watch::Receiver<bool>,
 ) {
-    use crate::tls::Accepted;
+    use crate::tls::{Accepted, Session};
 
     let accepted = tokio::select! {
         accepted = tls.accept(stream, address.ip()) => accepted,
@@ -147,11 +156,8 @@ async fn serve_secure(
             serve_connection(stream, address, server, stopped).await;
         }
         Ok(Accepted::Secure(stream)) => {
-            let revoked = tls.outdated(stream.ssl());
-            tokio::select! {
-                () = serve_connection(stream, address, server, stopped) => {}
-                () = revoked => warn!(%address, "closing a connection: the client's certificate is revoked"),
-            }
+            let session = Session::of(tls, stream.ssl());
+            connection::serve_session(stream, Some(session), address, server, stopped).await;
         }
         Err(error) => tracing::debug!(peer = %address, %error, "rejecting connection"),
     }

@@ -114,7 +114,10 @@ impl PendingServer {
         let Self { socket, mut stop, serving } = self;
         builtin::spawn(node);
         let Some(socket) = socket else { return };
-        let (service, limits) = (NodeService::new(node), node.inner.server.settings.limits.clone());
+        let server =
+            crate::http::Server::new(NodeService::new(node), node.inner.server.settings.limits.clone());
+        #[cfg(feature = "remote")]
+        node.serve_duplex(&server);
         let port = Port::of(&socket);
         let stopped = async move {
             // This only fails if the node has been dropped.
@@ -122,7 +125,7 @@ impl PendingServer {
             port.release();
         };
         node.inner.runtime.tokio.spawn(async move {
-            crate::http::serve(socket, service, limits, tls, stopped).await;
+            crate::http::serve_on(socket, server, tls, stopped).await;
             drop(serving);
         });
     }

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use super::{Owner, Purpose, Sockets};
+use super::{Owner, Peers, Purpose, Sockets};
 use crate::pid::{AnyProcess, Hook, Link};
 use crate::{Context, Exit, Process, Upid};
 
@@ -62,15 +62,23 @@ impl Sockets {
     /// Replaces the connection to an address, if there is one.
     pub(super) fn reconnect(self: &Arc<Self>, address: SocketAddr) {
         let mut peers = self.peers.lock();
-        let connection = peers.next();
-        let closed = peers.closed;
-        let Some(peer) = peers.by_address.get_mut(&address) else { return };
-        if closed || peer.stage == super::peer::Stage::Aborted {
-            return;
+        let incoming = peers.incoming.withdraw(address);
+        // A carrier stays open until its successor has been established.
+        if let Some(unused) =
+            incoming.filter(|it| peers.carrier(address).is_none_or(|used| !Arc::ptr_eq(used, it)))
+        {
+            unused.close();
         }
-        let task = self.connection(address, connection, peer);
-        drop(peers);
-        self.runtime.spawn(task.run());
+        self.replace_connection(&mut peers, address);
+    }
+
+    /// Moves the links and the queue of an address to a proven incoming connection, or else to a new one.
+    pub(super) fn replace_connection(self: &Arc<Self>, peers: &mut Peers, address: SocketAddr) {
+        let connection = peers.next();
+        let Some(peer) = peers.by_address.get_mut(&address) else { return };
+        if !peers.closed && peer.stage != super::peer::Stage::Aborted {
+            self.runtime.spawn(self.connection(address, connection, peer).run());
+        }
     }
 }
 
@@ -81,7 +89,7 @@ impl<P: Process> Context<P> {
     /// All links to that node move to the new connection, and their processes are not notified that the old
     /// one closed. If the new connection cannot be established, all of them receive an exit notification.
     /// Messages that do not arrive over the old connection within one second may be lost; all others arrive
-    /// in order.
+    /// in order. On a [duplex](crate::NodeBuilder::duplex) connection, that applies to both directions.
     pub fn relink(&mut self, pid: &Upid) {
         if pid.address() != self.node().address() {
             self.node().remote().reconnect(pid.address());

@@ -130,6 +130,17 @@ impl Port {
             custom.disconnected(from);
         }
     }
+
+    /// Like [`Port::disconnected`], if nothing has been sent to the address since the last such report, because no
+    /// connection could be established. Asks can then [say so](super::AskError::NotSent).
+    pub fn refused(&self, by: SocketAddr) {
+        if let Some(node) = self.node.upgrade()
+            && let super::Transport::Custom(custom) = &node.remote().transport
+        {
+            node.fail_unsent_asks(&custom.hook_numbers(by));
+            custom.disconnected(by);
+        }
+    }
 }
 
 impl fmt::Debug for Port {
@@ -261,6 +272,11 @@ impl CustomNetwork {
         };
         drop(links); // The linking processes have already terminated.
         self.network.close();
+    }
+
+    fn hook_numbers(&self, address: SocketAddr) -> Vec<u64> {
+        let links = self.links.lock();
+        links.by_address.get(&address).map(|there| there.hooks.keys().copied().collect()).unwrap_or_default()
     }
 
     fn disconnected(&self, from: SocketAddr) {

@@ -7,12 +7,13 @@ use std::sync::atomic::AtomicUsize;
 
 use tokio::sync::{Notify, oneshot};
 
+use super::duplex::{Channel, DirectWrite};
 use super::queue::Queue;
 use crate::http::OptionalHeaders;
 use crate::http::{append_message, message_bytes};
 use crate::pid::{AnyProcess, Hooks, Link, call_hooks};
 use crate::trace::TraceContext;
-use crate::{Exit, Failure, FutureError, Promise, Upid};
+use crate::{Exit, Failure, Future, FutureError, Promise, Upid};
 
 /// The maximum number of bytes queued for one peer. A stalled peer is disconnected at this limit, and
 /// processes linked to it receive exit notifications.
@@ -32,6 +33,8 @@ pub(super) struct Peer {
     pub(super) connection: u64,
     pub(super) stage: Stage,
     pub(super) handshake: Handshake,
+    /// The most recently established connection, if it is or may become duplex.
+    pub(super) channel: Option<Arc<Channel>>,
     pub(super) queue: Queue,
     pub(super) signals: Signals,
     /// Notifies senders that are waiting for queue capacity.
@@ -47,6 +50,12 @@ pub(super) struct Peer {
     /// The sender of the last message, with its cached text form.
     sender: Option<(Upid, String)>,
     token: Option<Arc<str>>,
+}
+
+/// A message on its way into a queue.
+pub(super) enum Outgoing<'a> {
+    Short { from: &'a Upid, to_id: &'a str, name: &'a str, body: &'a [u8], trace: Option<TraceContext> },
+    Encoded(Vec<u8>),
 }
 
 #[derive(Default, Clone, Copy, PartialEq, Eq, Debug)]
@@ -65,6 +74,8 @@ pub(super) enum Handshake {
     /// Holds the callers that wait for it.
     Pending(Vec<Promise<()>>),
     Done,
+    /// The previous connection has also closed.
+    Writing,
 }
 
 impl Default for Handshake {
@@ -74,11 +85,25 @@ impl Default for Handshake {
 }
 
 impl Handshake {
+    /// Returns a future that fails if the peer ends before the connection is established.
+    pub(super) fn wait(&mut self) -> Future<()> {
+        let Self::Pending(waiters) = self else { return Future::ready(()) };
+        let (promise, established) = Promise::pair();
+        waiters.push(promise);
+        established
+    }
+
+    pub(super) fn note_writing(&mut self) {
+        if matches!(self, Self::Done) {
+            *self = Self::Writing;
+        }
+    }
+
     /// Completes the handshake, and returns its waiters.
     pub(super) fn finish(&mut self) -> Vec<Promise<()>> {
         match std::mem::replace(self, Self::Done) {
             Self::Pending(waiters) => waiters,
-            Self::Done => Vec::new(),
+            Self::Done | Self::Writing => Vec::new(),
         }
     }
 }
@@ -131,8 +156,27 @@ impl Peer {
         (ended.map(|ended| Predecessor { abort: before.abort, ended }), ends)
     }
 
-    /// Encodes and queues a message. Returns whether this overflowed the queue and disconnected the peer.
-    pub(super) fn append(
+    /// Returns `None` unless a message may bypass the queue, because that is empty.
+    pub(super) fn direct_write(&self, body: &[u8]) -> Option<DirectWrite> {
+        let is_idle = matches!(self.handshake, Handshake::Writing)
+            && self.stage == Stage::Open
+            && self.queue.bytes() == 0;
+        self.channel.as_ref().filter(|_| is_idle)?.direct_write(body)
+    }
+
+    pub(super) fn is_carried_by(&self, channel: &Arc<Channel>) -> bool {
+        self.channel.as_ref().is_some_and(|own| Arc::ptr_eq(own, channel))
+    }
+
+    /// Queues a message. Returns whether this overflowed the queue and disconnected the peer.
+    pub(super) fn enqueue(&mut self, message: Outgoing<'_>) -> bool {
+        match message {
+            Outgoing::Short { from, to_id, name, body, trace } => self.append(from, to_id, name, body, trace),
+            Outgoing::Encoded(message) => self.push(message),
+        }
+    }
+
+    fn append(
         &mut self,
         from: &Upid,
         to_id: &str,
@@ -154,7 +198,7 @@ impl Peer {
         disconnected
     }
 
-    /// Queues an encoded message. Returns whether this overflowed the queue and disconnected the peer.
+    /// Like [`Peer::enqueue`], for an encoded message.
     pub(super) fn push(&mut self, message: Vec<u8>) -> bool {
         self.add(message.len(), |queue| queue.push(message))
     }

@@ -3,7 +3,6 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use super::peer::Handshake;
 use super::{Purpose, Sockets, Transport, task};
 use crate::{Future, Node, Promise};
 
@@ -16,14 +15,7 @@ impl Node {
     #[must_use]
     pub fn connected(&self, address: SocketAddr) -> Future<()> {
         let Some(sockets) = self.sockets_for(address) else { return Future::ready(()) };
-        let connected = sockets.with_peer(address, Purpose::Link, |peer| match &mut peer.handshake {
-            Handshake::Done => Future::ready(()),
-            Handshake::Pending(waiters) => {
-                let (promise, connected) = Promise::pair();
-                waiters.push(promise);
-                connected
-            }
-        });
+        let connected = sockets.with_peer(address, Purpose::Link, |peer| peer.handshake.wait());
         connected.unwrap_or_else(|| Future::failed("this node cannot open another connection"))
     }
 

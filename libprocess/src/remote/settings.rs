@@ -2,8 +2,9 @@
 
 use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
-use super::{CustomNetwork, Faults, Network, Remote, Transport};
+use super::{CustomNetwork, Duplex, Faults, Network, Remote, Transport};
 use crate::http::AccessPolicy;
 use crate::tls::Tls;
 use crate::{Clock, NodeBuilder};
@@ -14,6 +15,8 @@ pub(crate) struct Settings {
     network: Option<Arc<dyn Network>>,
     faults: Option<Faults>,
     pub(crate) policy: Option<Arc<dyn AccessPolicy>>,
+    pub(super) is_duplex: bool,
+    pub(super) heartbeat_timeout: Option<Duration>,
 }
 
 impl Settings {
@@ -26,7 +29,10 @@ impl Settings {
     pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock, local_only: bool) -> Remote {
         let transport = match self.network {
             Some(network) => Transport::Custom(Arc::new(CustomNetwork::new(network))),
-            None => Transport::sockets(tls, self.policy, local_only),
+            None => {
+                let duplex = self.is_duplex.then(|| Duplex::new(self.heartbeat_timeout));
+                Transport::sockets(tls, self.policy, duplex, local_only)
+            }
         };
         Remote::new(transport, self.faults.map(|faults| (faults, clock.clone())))
     }
@@ -53,6 +59,10 @@ impl NodeBuilder {
 impl fmt::Debug for Settings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let network = self.network.as_ref().map(|_| "own");
-        f.debug_struct("Settings").field("network", &network).field("faults", &self.faults).finish()
+        f.debug_struct("Settings")
+            .field("network", &network)
+            .field("faults", &self.faults)
+            .field("is_duplex", &self.is_duplex)
+            .finish()
     }
 }

@@ -1,8 +1,10 @@
 //! The task that owns a connection to an address.
 
+mod carrier;
+
 use std::io;
 use std::net::SocketAddr;
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,10 +13,11 @@ use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::{oneshot, watch};
 use tokio::time::error::Elapsed;
-use tokio::time::timeout;
+use tokio::time::{Instant, Sleep, sleep, timeout};
 use tracing::debug;
 
 use super::Sockets;
+use super::duplex::Channel;
 use super::peer::{LOW_WATER_BYTES, Predecessor, Signals, Stage};
 use crate::http::{KEEPALIVE_TIME, drain, keep_alive};
 use crate::tls::Tls;
@@ -39,6 +42,8 @@ pub(super) struct Task {
     pub(super) sockets: Arc<Sockets>,
     pub(super) signals: Signals,
     pub(super) predecessor: Mutex<Option<Predecessor>>,
+    /// The channel that this connection replaces, and must close.
+    pub(super) replaced: Mutex<Option<Arc<Channel>>>,
     /// Dropped on exit, which notifies the successor.
     pub(super) _ends: oneshot::Sender<()>,
     /// Held while the task runs, so that shutdown can wait for it.
@@ -62,7 +67,7 @@ pub(super) async fn connect_within(address: SocketAddr, wait_max: Duration) -> i
     Ok(stream)
 }
 
-async fn write_all(to: &mut (impl AsyncWrite + Unpin), mut bytes: &[u8]) -> io::Result<()> {
+pub(super) async fn write_all(to: &mut (impl AsyncWrite + Unpin), mut bytes: &[u8]) -> io::Result<()> {
     let in_time = |done: Result<io::Result<usize>, Elapsed>| {
         done.unwrap_or_else(|_| Err(io::Error::other("write timed out: the peer is not reading")))
     };
@@ -73,6 +78,22 @@ async fn write_all(to: &mut (impl AsyncWrite + Unpin), mut bytes: &[u8]) -> io::
     // TLS buffers writes.
     in_time(timeout(WRITE_TIMEOUT, to.flush()).await.map(|done| done.map(|()| 0)))?;
     Ok(())
+}
+
+/// The destination of a peer's queue.
+trait Output {
+    async fn write_segment(&mut self, segment: &[u8]) -> io::Result<()>;
+
+    /// Returns whether the connection must stay open although the queue has been idle.
+    fn is_needed(&self) -> bool {
+        false
+    }
+}
+
+impl<W: AsyncWrite + Unpin> Output for W {
+    async fn write_segment(&mut self, segment: &[u8]) -> io::Result<()> {
+        write_all(self, segment).await
+    }
 }
 
 enum Next {
@@ -97,7 +118,11 @@ impl Task {
     }
 
     async fn serve(&self) -> io::Result<()> {
-        let stream = self.open().await?;
+        let stream = tokio::select! {
+            biased;
+            lease = self.proven_incoming() => return self.carry(lease).await,
+            stream = self.open() => stream?,
+        };
         match &self.sockets.tls {
             None => self.serve_plain(stream).await,
             Some(tls) => self.serve_secure(tls, stream).await,
@@ -108,15 +133,19 @@ impl Task {
         self.unless_aborted(connect(self.sockets.route(self.address))).await
     }
 
-    /// Notifies the callers that wait for this connection to be established.
-    fn established(&self) {
+    /// Notifies the callers that wait for this connection. Returns `false` if it has already been replaced.
+    fn established(&self, channel: Option<&Arc<Channel>>) -> bool {
         let waiters = match self.sockets.peers.lock().by_address.get_mut(&self.address) {
-            Some(peer) if peer.connection == self.connection => peer.handshake.finish(),
-            _ => Vec::new(),
+            Some(peer) if peer.connection == self.connection => {
+                peer.channel = channel.cloned();
+                peer.handshake.finish()
+            }
+            _ => return false,
         };
         for waiter in waiters {
             waiter.set(());
         }
+        true
     }
 
     /// Runs `work` unless the connection is aborted first.
@@ -127,7 +156,11 @@ impl Task {
         }
     }
 
-    async fn serve_plain(&self, mut stream: TcpStream) -> io::Result<()> {
+    async fn serve_plain(&self, stream: TcpStream) -> io::Result<()> {
+        let mut stream = match self.offer_duplex(stream, None) {
+            Ok(lease) => return self.carry(lease).await,
+            Err(stream) => stream,
+        };
         let served = self.unless_aborted(self.serve_over(stream.split())).await;
         self.forget_unsent(&served, &stream);
         served
@@ -146,12 +179,16 @@ impl Task {
     async fn serve_secure(&self, tls: &Tls, stream: TcpStream) -> io::Result<()> {
         let connecting = async { Ok(tls.connect(stream, self.address).await) };
         match self.unless_aborted(connecting).await? {
-            Ok(mut secured) => {
-                let outdated = tls.outdated(secured.ssl());
+            Ok(secured) => {
+                let session = crate::tls::Session::of(tls, secured.ssl());
+                let mut secured = match self.offer_duplex(secured, Some(session.clone())) {
+                    Ok(lease) => return self.carry(lease).await,
+                    Err(secured) => secured,
+                };
                 let serving = self.unless_aborted(self.serve_over(tokio::io::split(&mut secured)));
                 let served = tokio::select! {
                     served = serving => served,
-                    never = self.close_after(outdated) => match never {},
+                    never = self.close_after(session.outdated()) => match never {},
                 };
                 self.forget_unsent(&served, secured.get_ref());
                 served
@@ -172,6 +209,12 @@ impl Task {
     #[cfg(feature = "tls")]
     async fn close_after(&self, event: impl Future<Output = ()>) -> std::convert::Infallible {
         event.await;
+        self.begin_close();
+        std::future::pending().await
+    }
+
+    /// Stops writing after the current segment.
+    fn begin_close(&self) {
         if let Some(peer) = self.sockets.peers.lock().by_address.get_mut(&self.address)
             && peer.connection == self.connection
             && peer.stage != Stage::Aborted
@@ -179,7 +222,6 @@ impl Task {
             peer.stage = Stage::Closing;
             self.signals.work.notify_one();
         }
-        std::future::pending().await
     }
 
     #[cfg(not(feature = "tls"))]
@@ -191,7 +233,7 @@ impl Task {
         &self,
         (mut responses, mut messages): (impl AsyncRead + Unpin, impl AsyncWrite + Unpin),
     ) -> io::Result<()> {
-        self.established();
+        self.established(None);
         tokio::select! {
             written = self.write(&mut messages) => written?,
             // Responses are discarded; end of input means that the peer is gone.
@@ -202,10 +244,20 @@ impl Task {
         }
         // Closing with unread responses would reset the connection and could lose sent messages.
         messages.shutdown().await?;
-        let mut ending = pin!(drain(&mut responses));
+        self.wait_for_end(async {
+            // Any error means that the peer has closed its side too.
+            let _ = drain(&mut responses).await;
+            Ok(())
+        })
+        .await
+    }
+
+    /// Waits until `ending` shows that the peer has read all messages.
+    async fn wait_for_end(&self, ending: impl Future<Output = io::Result<()>>) -> io::Result<()> {
+        let mut ending = pin!(ending);
         for _ in 0..CLOSE_ATTEMPTS {
-            if timeout(CLOSE_TIMEOUT, &mut ending).await.is_ok() {
-                return Ok(());
+            if let Ok(ended) = timeout(CLOSE_TIMEOUT, &mut ending).await {
+                return ended;
             }
             if self.has_successor() {
                 break;
@@ -223,29 +275,51 @@ impl Task {
         })
     }
 
-    /// Writes queued messages until the connection is no longer needed.
-    async fn write(&self, messages: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
+    async fn wait_for_predecessor(&self) {
         let predecessor = self.predecessor.lock().take();
         if let Some(mut predecessor) = predecessor
             && timeout(PREDECESSOR_TIMEOUT, predecessor.end()).await.is_err()
         {
             debug!(address = %self.address, "timed out waiting for the replaced connection to close; aborting it");
         }
+    }
+
+    /// Writes queued messages until the connection is no longer needed.
+    async fn write(&self, output: &mut impl Output) -> io::Result<()> {
+        self.wait_for_predecessor().await;
         let mut written = None;
         let mut idle_expired = false;
+        let mut idle_timer = pin!(sleep(IDLE_TIMEOUT));
         loop {
             match self.next(written.take(), idle_expired) {
                 Next::Write(segment) => {
-                    write_all(messages, &segment).await?;
+                    output.write_segment(&segment).await?;
                     written = Some(segment);
                     idle_expired = false;
                 }
                 Next::Wait => self.signals.work.notified().await,
                 Next::Idle => {
-                    idle_expired = timeout(IDLE_TIMEOUT, self.signals.work.notified()).await.is_err()
+                    idle_expired = self.stays_idle(idle_timer.as_mut()).await && !output.is_needed()
                 }
                 Next::Finish => return Ok(()),
             }
+        }
+    }
+
+    /// Waits for work, and returns whether the idle timeout expires first. The timer is reused, because arming one
+    /// for each message would be slow.
+    async fn stays_idle(&self, mut timer: Pin<&mut Sleep>) -> bool {
+        let deadline = Instant::now() + IDLE_TIMEOUT;
+        loop {
+            tokio::select! {
+                biased;
+                () = self.signals.work.notified() => return false,
+                () = &mut timer => {}
+            }
+            if timer.deadline() >= deadline {
+                return true;
+            }
+            timer.as_mut().reset(deadline);
         }
     }
 
@@ -268,6 +342,7 @@ impl Task {
         if peer.stage == Stage::Closing {
             return Next::Finish;
         }
+        peer.handshake.note_writing();
         if let Some(segment) = peer.queue.take() {
             return Next::Write(segment);
         }

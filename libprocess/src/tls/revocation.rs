@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use openssl::hash::MessageDigest;
 use openssl::ssl::SslRef;
-use openssl::x509::{X509Ref, X509StoreContextRef, X509VerifyResult};
+use openssl::x509::{X509, X509Ref, X509StoreContextRef, X509VerifyResult};
 
 use super::context::file_error;
-use super::{CHECK_INTERVAL, Settings, Tls, TlsError};
+use super::{CHECK_INTERVAL, Current, Settings, Tls, TlsError};
 use crate::http::Certificate;
 
 /// OpenSSL's `X509_V_ERR_CERT_REVOKED`, which makes it send the alert "certificate revoked".
@@ -85,28 +85,63 @@ impl Tls {
         }
         std::future::pending().await
     }
+}
 
-    /// Completes when the peer's certificate is revoked. For a client, it also completes when its own certificate
-    /// is replaced, so that it can reconnect before the old one is revoked.
-    pub(crate) fn outdated<'a>(&'a self, ssl: &SslRef) -> impl Future<Output = ()> + use<'a> {
-        let renews = self.settings().revoked_file.is_some() && !ssl.is_server();
-        let own = ssl.certificate().map(X509Ref::to_owned);
+/// The certificates of an established connection.
+#[derive(Clone)]
+pub(crate) struct Session {
+    tls: Tls,
+    own: Option<X509>,
+    chain: Vec<X509>,
+}
+
+#[cfg_attr(not(feature = "remote"), allow(dead_code))] // The server only watches for revocations.
+impl Session {
+    pub(crate) fn of(tls: &Tls, ssl: &SslRef) -> Self {
         // A resumed session has no verified chain.
-        let chain: Vec<_> = match ssl.verified_chain() {
+        let chain = match ssl.verified_chain() {
             Some(chain) => chain.iter().map(X509Ref::to_owned).collect(),
             None => ssl.peer_certificate().into_iter().collect(),
         };
-        async move {
-            loop {
-                let reloaded = self.inner.reloaded.notified();
-                if self.with_current(|current| {
-                    chain.iter().enumerate().any(|(depth, peer)| current.revoked.contains(peer, depth))
-                        || renews && current.connector.context().certificate() != own.as_deref()
-                }) {
-                    return;
-                }
-                reloaded.await;
+        Self { tls: tls.clone(), own: ssl.certificate().map(X509Ref::to_owned), chain }
+    }
+
+    /// Returns the certificate of the server at the other end, unless the settings accept any.
+    pub(crate) fn verified_certificate(&self) -> Option<Arc<Certificate>> {
+        let certificate = self.chain.first().filter(|_| self.tls.settings().verify_cert)?;
+        Some(Arc::new(Certificate::of(certificate)))
+    }
+
+    /// Returns whether this node accepts messages only from peers with a certificate.
+    pub(crate) fn requires_certificate(&self) -> bool {
+        self.tls.settings().require_cert
+    }
+
+    /// Completes when the peer's certificate is revoked.
+    pub(crate) async fn revoked(&self) {
+        self.until(|current| self.is_revoked(current)).await;
+    }
+
+    /// Like [`Session::revoked`], but also completes when this node's certificate is replaced, so that it can
+    /// reconnect before the old one is revoked.
+    pub(crate) async fn outdated(&self) {
+        let renews = self.tls.settings().revoked_file.is_some();
+        let is_replaced =
+            |current: &Current| current.connector.context().certificate() != self.own.as_deref();
+        self.until(|current| self.is_revoked(current) || renews && is_replaced(current)).await;
+    }
+
+    fn is_revoked(&self, current: &Current) -> bool {
+        self.chain.iter().enumerate().any(|(depth, peer)| current.revoked.contains(peer, depth))
+    }
+
+    async fn until(&self, holds: impl Fn(&Current) -> bool) {
+        loop {
+            let reloaded = self.tls.inner.reloaded.notified();
+            if self.tls.with_current(&holds) {
+                return;
             }
+            reloaded.await;
         }
     }
 }

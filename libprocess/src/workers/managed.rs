@@ -1,6 +1,6 @@
 //! The state that a manager shares with its queues and their handles.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 
@@ -41,6 +41,8 @@ pub(super) struct State<P> {
     pub(super) queues: BTreeMap<u64, Arc<WorkQueue<P>>>,
     /// The counter for the keys of `queues` and `idle`.
     numbers: u64,
+    /// The identities of the workers that have been spawned and have not exited.
+    pub(super) identities: BTreeSet<usize>,
     /// The number of workers that exist.
     pub(super) workers: usize,
     /// If their number is limited, the queues whose worker is idle, least recently used first.
@@ -80,6 +82,7 @@ impl<P: Process> Managed<P> {
             must_stay_closed: false,
             queues: BTreeMap::new(),
             numbers: 0,
+            identities: BTreeSet::new(),
             workers: 0,
             idle: BTreeMap::new(),
             needs_idle: false,
@@ -275,6 +278,19 @@ impl<P: Process> Managed<P> {
                 Future::failed(format!("the stop of {count} '{}' actors failed or timed out", P::ID_PREFIX))
             }
         })
+    }
+
+    pub(crate) fn has_worker(&self, identity: usize) -> bool {
+        self.state.lock().identities.contains(&identity)
+    }
+
+    /// Terminates the manager, which terminates its workers.
+    pub(crate) fn terminate(&self) {
+        self.is_closed.store(true, Ordering::Release);
+        match self.instance() {
+            Some(manager) => manager.terminate(),
+            None => self.tell(|_, cx| cx.terminate()),
+        }
     }
 
     pub(super) fn queues(&self) -> Vec<Arc<WorkQueue<P>>> {

@@ -9,7 +9,7 @@ use super::managed::{Phase, Registration};
 use super::manager::Manager;
 use super::stopping::unclean_exit;
 use super::{Lifetime, WorkQueue};
-use crate::pid::{ProcessCell, Stage, Supervision, supervise};
+use crate::pid::{AnyProcess, ProcessCell, Stage, Supervision, supervise};
 use crate::runtime::Wakeup;
 use crate::supervision::StartFailed;
 use crate::{Context, Exit, Failure, Pid, Process, panic};
@@ -71,6 +71,7 @@ impl<P: Process> Slot<P> {
         }
         let cell = cx.node().spawn_generated(process, |cell: &ProcessCell<P>| {
             supervise(&(Arc::clone(cell) as _), self.supervision(cx));
+            managed.state.lock().identities.insert(cell.identity());
             self.queue.state.lock().roster.occupy(self.index, Pid { shared: Arc::clone(cell) });
             Arc::clone(cell)
         });
@@ -119,6 +120,7 @@ impl<P: Process> Slot<P> {
         let is_shutting_down = managed.is_closed() || managed.node.is_draining();
         let mut state = managed.state.lock();
         state.workers -= 1;
+        state.identities.remove(&worker.shared.identity());
         if stage == Stage::Stopped {
             state.progress_at = managed.node.now();
         }

@@ -9,13 +9,13 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
 /// Far longer than any of these tests needs on a busy machine.
-pub(super) const TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Records `note` messages and exits, and replies to `ask` with a `note` that has the same body.
 #[derive(Default)]
-pub(super) struct Recorder {
-    pub(super) notes: Vec<(Upid, Vec<u8>)>,
-    pub(super) exits: Vec<Upid>,
+pub(crate) struct Recorder {
+    pub(crate) notes: Vec<(Upid, Vec<u8>)>,
+    pub(crate) exits: Vec<Upid>,
 }
 
 impl Process for Recorder {
@@ -38,7 +38,7 @@ pub(super) async fn node() -> Node {
 }
 
 /// Polls until the recorder satisfies the predicate. Socket traffic cannot be awaited through the test clock.
-pub(super) async fn until(
+pub(crate) async fn until(
     pid: &Pid<Recorder>,
     is_wanted: impl Fn(&mut Recorder) -> bool + Copy + Send + 'static,
 ) {
@@ -50,7 +50,7 @@ pub(super) async fn until(
     timeout(TIMEOUT, wanted).await.expect("timed out waiting for the condition");
 }
 
-pub(super) async fn bodies(pid: &Pid<Recorder>) -> Vec<Vec<u8>> {
+pub(crate) async fn bodies(pid: &Pid<Recorder>) -> Vec<Vec<u8>> {
     pid.ask(|recorder, _cx| recorder.notes.iter().map(|(_, body)| body.clone()).collect()).await.unwrap()
 }
 

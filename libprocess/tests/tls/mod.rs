@@ -1,6 +1,7 @@
 //! TLS between nodes, and between nodes and clients.
 
 mod authority;
+mod duplex;
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};

@@ -36,7 +36,11 @@ pub(super) struct Head {
     pub(super) token: Option<String>,
     /// The trace context of the message.
     pub(super) trace: Option<TraceContext>,
+    /// The value of the header that offers the duplex protocol.
+    pub(super) offer: Option<String>,
     framing: Framing,
+    /// Whether no HTTP server takes over at a head that is long or has unusual characters.
+    accepts_any_name: bool,
 }
 
 /// The way that the body's length is specified.
@@ -72,6 +76,12 @@ pub(super) enum Part {
 }
 
 impl Head {
+    /// Accepts every head that a node can send, within the server's limits.
+    #[cfg_attr(not(feature = "remote"), allow(dead_code))] // Only duplex connections use it.
+    pub(super) fn accept_any_name(&mut self) {
+        self.accepts_any_name = true;
+    }
+
     /// Parses the start of `bytes`.
     pub(super) fn find(&mut self, bytes: &[u8], limits: &Limits) -> Found {
         if self.bytes.is_empty() || !bytes.starts_with(&self.bytes) {
@@ -95,9 +105,10 @@ impl Head {
         }
         let mut headers = [const { std::mem::MaybeUninit::uninit() }; HEADERS_MAX];
         let mut request = httparse::Request::new(&mut []);
+        let bytes_max = if self.accepts_any_name { limits.head_bytes_max } else { HEAD_BYTES_MAX };
         let length = match request.parse_with_uninit_headers(bytes, &mut headers) {
-            Ok(Status::Complete(length)) if length <= HEAD_BYTES_MAX => length,
-            Ok(Status::Partial) if bytes.len() < HEAD_BYTES_MAX => return Read::Part,
+            Ok(Status::Complete(length)) if length <= bytes_max => length,
+            Ok(Status::Partial) if bytes.len() < bytes_max => return Read::Part,
             _ => return Read::Other,
         };
         if request.version != Some(1) || request.headers.len() > limits.headers_max {
@@ -109,12 +120,13 @@ impl Head {
         let Some(framing) = parsed.framing().filter(|it| it.fits(limits.message_bytes_max)) else {
             return Read::Other;
         };
-        if !path.bytes().all(is_plain) {
+        if !self.accepts_any_name && !path.bytes().all(is_plain) {
             return Read::Other;
         }
         let Ok((id, name)) = message::receiver(path) else { return Read::Other };
         (self.id, self.name, self.framing) = (id, name, framing);
         self.token = parsed.token.and_then(|it| std::str::from_utf8(it).ok()).map(str::to_owned);
+        self.offer = parsed.offer.map(|offer| String::from_utf8_lossy(offer).into_owned());
         self.trace = parsed.trace();
         self.from.clear();
         self.from.push_str(from);
@@ -137,6 +149,7 @@ struct MessageHeaders<'a> {
     sender: Option<&'a [u8]>,
     agent: Option<&'a [u8]>,
     token: Option<&'a [u8]>,
+    offer: Option<&'a [u8]>,
     length: Option<&'a [u8]>,
     chunked: bool,
     traces: Traces<'a>,
@@ -176,6 +189,7 @@ impl<'a> MessageHeaders<'a> {
                     parsed.chunked = true;
                 }
                 16 if is(message::TOKEN) && parsed.token.replace(header.value).is_some() => return None,
+                17 if is("libprocess-duplex") => parsed.offer = Some(header.value),
                 6 if is("expect") || is("origin") => return None,
                 7 if is("upgrade") || is("trailer") => return None,
                 16 if is("content-encoding") => return None,

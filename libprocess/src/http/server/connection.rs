@@ -3,25 +3,28 @@
 use std::future::poll_fn;
 use std::net::SocketAddr;
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
+use futures::future::OptionFuture;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::AsyncWriteExt;
 use tokio::sync::watch;
 use tokio::time::timeout;
-use tracing::debug;
+use tracing::{debug, warn};
 
 use crate::http::body::pipe::PipeError;
 use crate::http::messages::delivery_order::DeliveryOrder;
+use crate::http::messages::duplex::{DuplexService, DuplexStream};
 use crate::http::messages::{End, Messages};
 use crate::http::server::budget::Budget;
 use crate::http::server::peer::{Peer, Transport, Upgraded};
 use crate::http::server::receive::Receiver;
 use crate::http::{Limits, Service};
+use crate::tls::Session;
 
 /// hyper does not work with a smaller buffer.
 const BUFFER_BYTES_MIN: usize = 8192;
@@ -34,17 +37,19 @@ const HEADERS_ON_STACK: usize = 100;
 const LINGER_WAIT_MAX: Duration = Duration::from_secs(2);
 
 /// State shared by all connections of a server.
-pub(in crate::http) struct Server {
+pub(crate) struct Server {
     pub(in crate::http) service: Arc<dyn Service>,
     pub(in crate::http) limits: Limits,
     pub(in crate::http) budget: Budget,
     pub(in crate::http) delivery_order: Arc<DeliveryOrder>,
+    /// Without it, offers of the duplex protocol are ignored.
+    pub(crate) duplex: OnceLock<Arc<dyn DuplexService>>,
 }
 
 impl Server {
-    pub(in crate::http) fn new(service: Arc<dyn Service>, limits: Limits) -> Arc<Self> {
+    pub(crate) fn new(service: Arc<dyn Service>, limits: Limits) -> Arc<Self> {
         let budget = Budget::new(limits.bodies_bytes_max);
-        Arc::new(Self { service, limits, budget, delivery_order: Arc::default() })
+        Arc::new(Self { service, limits, budget, delivery_order: Arc::default(), duplex: OnceLock::new() })
     }
 }
 
@@ -56,30 +61,61 @@ pub(in crate::http) fn serve_connection<T: Transport + 'static>(
     server: Arc<Server>,
     stopped: watch::Receiver<bool>,
 ) -> impl Future<Output = ()> + Send + use<T> {
+    serve_session(transport, None, address, server, stopped)
+}
+
+/// Like [`serve_connection`], but also ends when the client's certificate is revoked.
+pub(in crate::http) fn serve_session<T: Transport + 'static>(
+    transport: T,
+    session: Option<Session>,
+    address: SocketAddr,
+    server: Arc<Server>,
+    stopped: watch::Receiver<bool>,
+) -> impl Future<Output = ()> + Send + use<T> {
     let certificate = transport.certificate().map(Arc::new);
     let peer = Peer::new(transport, &server.limits);
     let position = server.delivery_order.position(&peer, address.ip());
-    let idle = server.limits.idle_timeout.map(|_| peer.clone());
     let receiver = Arc::new(Receiver { server, peer, address, position, certificate });
-    async move {
-        let timed_out =
-            poll_fn(|context| idle.as_ref().map_or(Poll::Pending, |peer| peer.poll_idle(context)));
-        tokio::select! {
-            biased;
-            () = serve(receiver, stopped) => {}
-            () = timed_out => debug!(peer = %address, "closing an idle connection"),
+    serve_within_limits(receiver, session, stopped)
+}
+
+async fn serve_within_limits(
+    receiver: Arc<Receiver>,
+    session: Option<Session>,
+    stopped: watch::Receiver<bool>,
+) {
+    let (address, duplex) = (receiver.address, receiver.server.duplex.get().cloned());
+    let idle = receiver.server.limits.idle_timeout.map(|_| receiver.peer.clone());
+    let timed_out =
+        poll_fn(move |context| idle.as_ref().map_or(Poll::Pending, |peer| peer.poll_idle(context)));
+    let offered = tokio::select! {
+        biased;
+        Some(()) = OptionFuture::from(session.as_ref().map(Session::revoked)) => {
+            return warn!(%address, "closing a connection: the client's certificate is revoked");
         }
+        offered = serve(receiver, stopped) => offered,
+        () = timed_out => return debug!(peer = %address, "closing an idle connection"),
+    };
+    if let Some(((offer, stream), duplex)) = offered.zip(duplex) {
+        duplex.serve(&offer, stream, session).await;
     }
 }
 
-async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
+/// Returns the offer and the connection if its first message offers the duplex protocol.
+async fn serve(
+    receiver: Arc<Receiver>,
+    mut stopped: watch::Receiver<bool>,
+) -> Option<(String, DuplexStream)> {
     // Links that have not sent anything yet are numerous, so allocate no buffers before the first byte.
     tokio::select! {
         () = receiver.peer.first_byte() => {}
-        _ = stopped.wait_for(|stopped| *stopped) => return,
+        _ = stopped.wait_for(|stopped| *stopped) => return None,
     }
-    match Messages::new(Arc::clone(&receiver)).run(&mut stopped).await {
-        Ok(End::Other) => {
+    let mut messages = Messages::new(Arc::clone(&receiver));
+    match messages.run(&mut stopped).await {
+        Ok(End::Offer(offer)) => return Some((offer, DuplexStream(Box::new(messages)))),
+        Ok(End::Other | End::Closed) => {
+            messages.push_back();
             receiver.position.mark_as_requests();
             if let Some(upgraded) = serve_requests(receiver, stopped.clone()).await {
                 // The connection still counts against the limits, and is closed when the server stops.
@@ -90,12 +126,18 @@ async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
             }
         }
         Ok(End::Stopped) => {}
-        Ok(End::Rejected) => linger(&receiver.peer).await,
+        Ok(End::Rejected(status, reason)) => {
+            drop(messages);
+            receiver.peer.reject(status, reason).await;
+            linger(&receiver.peer).await;
+        }
         Err(error) => {
+            drop(messages);
             let failure = Failure { reason: error.to_string(), response_sent: false };
             close_after_error(&receiver.peer, receiver.address, &failure).await;
         }
     }
+    None
 }
 
 /// Serves the rest of the connection with hyper. Returns the connection if a service has taken it over.

@@ -6,6 +6,8 @@
 //! without reading the responses.
 
 mod idle;
+#[cfg_attr(not(feature = "remote"), allow(dead_code))] // Only duplex connections use it.
+mod raw;
 mod upgrade;
 
 use std::cell::RefCell;
@@ -29,6 +31,7 @@ use crate::http::Certificate;
 use crate::http::Limits;
 use crate::http::body::pipe::{PipeError, Watch};
 use idle::IdlePolicy;
+pub(crate) use raw::RawStream;
 use upgrade::Upgrade;
 pub(in crate::http) use upgrade::Upgraded;
 
@@ -49,7 +52,7 @@ thread_local! {
 }
 
 /// The byte stream underlying a connection.
-pub(in crate::http) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
+pub(crate) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
     /// Makes the subsequent close reset the connection and discard unsent data.
     fn reset(&self);
 

@@ -98,6 +98,13 @@ impl Receiver {
         self.server.service.check_message(&origin)
     }
 
+    /// Tells the node's duplex connections that the policy has accepted a message from `node` on this connection.
+    pub(in crate::http) fn report_certificate(&self, node: SocketAddr) {
+        if let Some((duplex, certificate)) = self.server.duplex.get().zip(self.certificate.as_deref()) {
+            duplex.heard_from(node, certificate);
+        }
+    }
+
     pub(in crate::http) fn client_key(&self) -> ClientKey {
         self.address.ip().into()
     }
@@ -174,6 +181,7 @@ impl Receiver {
         let body =
             self.collect(&head.headers, body, self.server.limits.message_bytes_max, &mut share).await?;
         if let Ok(sender) = from.parse::<Upid>() {
+            self.report_certificate(sender.address());
             self.position.wait_for_older(sender.address()).await;
         }
         debug!(%from, id, name, bytes = body.len(), "received a message");

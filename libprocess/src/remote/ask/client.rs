@@ -1,15 +1,20 @@
 //! The asks that a node has sent and that await a reply.
 
 use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
 
+use futures::FutureExt;
 use parking_lot::Mutex;
 
 use super::Outcome;
 use super::error::AskError;
-use super::wire::{EncodedRequest, Message};
+use super::wire::{self, EncodedRequest, Message};
+use crate::pid::Hook;
+use crate::remote::peer::Peer;
 use crate::remote::token::Token;
-use crate::remote::{Owner, Remote};
-use crate::{Node, Promise, Upid};
+use crate::remote::{Owner, Purpose, Remote, Sockets, Transport};
+use crate::{Future, Node, Promise, Upid};
 
 /// Keyed by the number in the token.
 #[derive(Default)]
@@ -18,7 +23,15 @@ pub(in crate::remote) struct OutgoingAsks(Mutex<BTreeMap<u64, PendingAsk>>);
 struct PendingAsk {
     to: Upid,
     token: Token,
+    unsent: Unsent,
     promise: Promise<Outcome>,
+}
+
+/// The error of a request that was never sent.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unsent {
+    ConnectionLost,
+    NotSent,
 }
 
 /// Cancels an ask when dropped, unless it has completed.
@@ -42,12 +55,12 @@ impl Drop for CancelGuard<'_> {
 
 impl Node {
     /// Sends a request and waits for its reply or the loss of the connection.
-    pub(super) async fn ask_encoded(&self, to: &Upid, request: EncodedRequest) -> Outcome {
+    pub(super) async fn ask_encoded(&self, to: &Upid, request: EncodedRequest, unsent: Unsent) -> Outcome {
         let (number, (promise, reply)) = (self.next_number(), Promise::pair());
         let is_virtual = self.clock().tracks() || self.runtime().is_own();
         let circumstances = is_virtual.then(|| (self.now().as_nanos(), to, &request.name, &request.payload));
         let token = self.remote().tokens.ask_token(number, circumstances);
-        self.remote().outgoing.0.lock().insert(number, PendingAsk { to: to.clone(), token, promise });
+        self.remote().outgoing.0.lock().insert(number, PendingAsk { to: to.clone(), token, unsent, promise });
         let _guard = CancelGuard { node: self, number, sends_cancel: !request.runs_to_completion };
         let node = self.downgrade();
         let disconnected = move |_| {
@@ -55,12 +68,71 @@ impl Node {
                 node.complete_ask(number, Err(AskError::ConnectionLost));
             }
         };
-        if to.address() == self.address()
-            || self.remote().watch(to.address(), number, Owner::Local, Box::new(disconnected))
-        {
-            self.send_ask_message(to, token, &Message::Request(request));
+        let request = Message::Request(request);
+        let mut connected = None;
+        if to.address() == self.address() {
+            self.send_ask_message(to, token, &request);
+        } else if let Some(sockets) = self.remote().sockets_without_faults() {
+            let (name, body) = wire::encode(token, &request);
+            connected =
+                self.send_request(sockets, to, (name, &body), (number, Box::new(disconnected)), unsent)?;
+        } else if self.remote().watch(to.address(), number, Owner::Local, Box::new(disconnected)) {
+            self.send_ask_message(to, token, &request);
         }
-        reply.await.unwrap_or(Err(AskError::ConnectionLost))
+        let outcome = reply.await.unwrap_or(Err(AskError::ConnectionLost));
+        match connected.filter(|_| outcome.is_err()).and_then(FutureExt::now_or_never) {
+            Some(Err(cause)) => Err(unsent.error(&cause)),
+            _ => outcome,
+        }
+    }
+
+    /// Registers the hook and sends under one lock, so that both belong to the same connection. May return a future that
+    /// fails if that connection is never established.
+    fn send_request(
+        &self,
+        sockets: &Arc<Sockets>,
+        to: &Upid,
+        (name, body): (&str, &[u8]),
+        (number, hook): (u64, Hook),
+        unsent: Unsent,
+    ) -> Result<Option<Future<()>>, AskError> {
+        if sockets.duplex.is_some() && self.remote().outgoing.0.lock().len() == 1 {
+            let mut peers = sockets.peers.lock();
+            if let Some(peer) = peers.by_address.get_mut(&to.address())
+                && let Some(direct) = peer.direct_write(body)
+            {
+                peer.hooks.insert(number, hook);
+                drop(peers);
+                direct.write(to.id(), name, body);
+                return Ok(None);
+            }
+        }
+        let prepare = |peer: &mut Peer| {
+            peer.hooks.insert(number, hook);
+            (unsent == Unsent::NotSent).then(|| peer.handshake.wait())
+        };
+        let sent = sockets.send(Purpose::Link, self.asks_pid(), to, name, body, prepare);
+        sent.ok_or_else(|| {
+            self.remote().remove_ask(number);
+            unsent.error(&"this node cannot open another connection")
+        })
+    }
+
+    /// Fails the asks for which a custom network could not connect.
+    pub(in crate::remote) fn fail_unsent_asks(&self, numbers: &[u64]) {
+        // A rule may have delayed a request, which is then still going to be sent.
+        if self.remote().faults.is_some() {
+            return;
+        }
+        for number in numbers {
+            let unsent = self.remote().outgoing.0.lock().get(number).map(|ask| ask.unsent);
+            if unsent == Some(Unsent::NotSent) {
+                self.complete_ask(
+                    *number,
+                    Err(Unsent::NotSent.error(&"the connection could not be established")),
+                );
+            }
+        }
     }
 
     /// Completes the ask that has this token, if there is one.
@@ -79,7 +151,31 @@ impl Node {
     }
 }
 
+impl Unsent {
+    pub(super) fn error(self, cause: &dyn fmt::Display) -> AskError {
+        match self {
+            Self::ConnectionLost => AskError::ConnectionLost,
+            Self::NotSent => AskError::NotSent(cause.to_string()),
+        }
+    }
+}
+
 impl Remote {
+    pub(super) fn sockets_without_faults(&self) -> Option<&Arc<Sockets>> {
+        match &self.transport {
+            Transport::Sockets(sockets) if self.faults.is_none() => Some(sockets),
+            Transport::Sockets(_) | Transport::Custom(_) => None,
+        }
+    }
+
+    /// Returns how typed asks report a request that was never sent.
+    pub(super) fn unsent(&self) -> Unsent {
+        match &self.transport {
+            Transport::Sockets(sockets) if sockets.duplex.is_some() => Unsent::NotSent,
+            Transport::Sockets(_) | Transport::Custom(_) => Unsent::ConnectionLost,
+        }
+    }
+
     fn remove_ask(&self, number: u64) -> Option<PendingAsk> {
         let ask = self.outgoing.0.lock().remove(&number)?;
         self.unwatch(ask.to.address(), number);
@@ -88,6 +184,7 @@ impl Remote {
 
     /// Fails the pending asks of a node that is shutting down.
     pub(crate) fn fail_asks(&self) {
+        self.routers.clear();
         let numbers: Vec<_> = self.outgoing.0.lock().keys().copied().collect();
         numbers.into_iter().for_each(|number| drop(self.remove_ask(number)));
     }

@@ -30,6 +30,10 @@ pub enum AskError {
     ShuttingDown,
     /// The request could not be encoded or decoded, or is too large.
     InvalidRequest(String),
+    /// The connection could not be established, for this reason. A node without
+    /// [`duplex`](crate::NodeBuilder::duplex) reports this only for [raw asks](crate::remote::RemotePid::ask_raw), and
+    /// [`ConnectionLost`](Self::ConnectionLost) for others.
+    NotSent(String),
 }
 
 impl AskError {
@@ -46,7 +50,8 @@ impl AskError {
             | Self::NoHandler(_)
             | Self::Overloaded
             | Self::ShuttingDown
-            | Self::InvalidRequest(_) => false,
+            | Self::InvalidRequest(_)
+            | Self::NotSent(_) => false,
         }
     }
 }
@@ -66,6 +71,7 @@ impl fmt::Display for AskError {
             Self::Overloaded => f.write_str("the actor has too many pending requests"),
             Self::ShuttingDown => f.write_str("the remote node is shutting down"),
             Self::InvalidRequest(cause) => write!(f, "invalid request: {cause}"),
+            Self::NotSent(cause) => write!(f, "the request was not sent: {cause}"),
         }
     }
 }

@@ -5,11 +5,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::{BoxFuture, select_ok};
 use parking_lot::Mutex;
 
 use super::Outcome;
+use super::client::Unsent;
 use super::codec::{Codec, Request};
 use super::error::AskError;
 use super::wire::{self, EncodedRequest};
@@ -20,8 +22,9 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A handle that sends typed [requests](Request) to an actor on any node. Cloning it is cheap.
 ///
-/// It addresses the actor by id, so it stays valid when the actor or its node restarts. The reply arrives on a
-/// connection from the other node, which must be able to reach the [address](Node::address) of this one.
+/// It addresses the actor by id, so it stays valid when the actor or its node restarts. Unless both nodes use
+/// [`duplex`](crate::NodeBuilder::duplex), the reply arrives on a connection from the other node, which must be able to
+/// reach the [address](Node::address) of this one.
 #[derive(Clone)]
 #[doc(alias("RemoteActorRef", "rpc"))]
 pub struct RemotePid {
@@ -114,7 +117,8 @@ impl RemotePid {
         &self,
         request: &Q,
     ) -> impl Future<Output = Result<Q::Reply, AskError>> + Send + use<Q> {
-        let reply = self.clone().ask_encoded(Q::NAME, <Q::Codec as Codec<Q>>::encode(request));
+        let payload = <Q::Codec as Codec<Q>>::encode(request).map(Bytes::from);
+        let reply = self.clone().ask_encoded(Q::NAME, payload, self.node.remote().unsent());
         reply.map(|reply| <Q::Codec as Codec<Q::Reply>>::decode(&reply?).map_err(AskError::InvalidReply))
     }
 
@@ -131,20 +135,38 @@ impl RemotePid {
         self.with_timeout(timeout).ask(request)
     }
 
+    /// Like [`RemotePid::ask`], for a request that is already encoded. Returns the encoded reply.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases, and reports a connection that could not be established as [`AskError::NotSent`].
+    pub fn ask_raw(&self, name: &'static str, payload: Bytes) -> BoxFuture<'static, Result<Bytes, AskError>> {
+        self.clone().ask_encoded(name, Ok(payload), Unsent::NotSent)
+    }
+
     fn ask_encoded(
         self,
         name: &'static str,
-        encoded: Result<Vec<u8>, String>,
+        encoded: Result<Bytes, String>,
+        unsent: Unsent,
     ) -> BoxFuture<'static, Outcome> {
         Box::pin(async move {
             let payload = encoded.and_then(wire::payload).map_err(AskError::InvalidRequest)?;
             let Self { timeout, runs_to_completion, .. } = self;
             let request = EncodedRequest { timeout, runs_to_completion, name: name.into(), payload };
-            let asking = async { self.node.ask_encoded(&self.resolve().await?, request).await };
+            let asking = async {
+                let to = self.resolve().await.map_err(|error| match error {
+                    AskError::ConnectionLost => unsent.error(&"no address of the host accepts a connection"),
+                    error => error,
+                })?;
+                self.node.ask_encoded(&to, request, unsent).await
+            };
             let outcome =
                 self.node.clock().timeout(self.timeout, asking).await.unwrap_or(Err(AskError::Timeout));
-            if let (Target::Host(target), Err(AskError::Timeout | AskError::ConnectionLost)) =
-                (&self.target, &outcome)
+            if let (
+                Target::Host(target),
+                Err(AskError::Timeout | AskError::ConnectionLost | AskError::NotSent(_)),
+            ) = (&self.target, &outcome)
             {
                 *target.resolved.lock() = None;
             }

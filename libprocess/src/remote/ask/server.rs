@@ -2,18 +2,21 @@
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use super::Outcome;
 use super::codec::{Codec, Request};
 use super::error::AskError;
-use super::wire::{self, EncodedRequest, Message};
+use super::raw::{Admission, RawRequest, Router};
+use super::wire::{self, EncodedRequest};
+use super::{Caller, Outcome};
 use crate::future::Upstream;
+use crate::pid::AnyProcess;
 use crate::remote::token::Token;
 use crate::runner::Body;
-use crate::{Future, FutureError, Node, Process, Promise, Upid};
+use crate::{Future, FutureError, Node, Process, Promise};
 
 const IN_FLIGHT_MAX: usize = 1 << 16;
 
@@ -21,12 +24,20 @@ const IN_FLIGHT_MAX: usize = 1 << 16;
 #[derive(Default)]
 pub(in crate::remote) struct IncomingAsks(Mutex<HashMap<(SocketAddr, Token), Upstream>>);
 
+impl IncomingAsks {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.lock().is_empty()
+    }
+}
+
 /// A request on its way to an actor. Dropping it replies with [`AskError::Abandoned`].
 pub(crate) struct IncomingRequest {
-    name: Bytes,
-    payload: Bytes,
+    pub(super) name: Bytes,
+    pub(super) payload: Bytes,
     runs_to_completion: bool,
-    reply: Promise<Outcome>,
+    pub(super) reply: Promise<Outcome>,
+    /// Held until the handler has finished.
+    pub(super) admission: Option<Box<dyn Admission>>,
 }
 
 impl IncomingRequest {
@@ -39,6 +50,9 @@ impl IncomingRequest {
         if self.reply.discard_requested() {
             return self.reply.discard();
         }
+        if let Some(Err(error)) = self.admission.as_ref().map(|admission| admission.check()) {
+            return self.reject(error);
+        }
         let name = String::from_utf8_lossy(&self.name);
         match body.cx.request_handler(&name) {
             Some(handler) => handler(&mut body.process, &mut body.cx, self),
@@ -50,35 +64,48 @@ impl IncomingRequest {
     pub(crate) fn respond<Q: Request>(self, handler: impl FnOnce(Q) -> Future<Q::Reply>) {
         let encode = |reply| {
             <Q::Codec as Codec<Q::Reply>>::encode(&reply)
+                .map(Bytes::from)
                 .and_then(wire::payload)
                 .map_err(AskError::InvalidReply)
         };
         match <Q::Codec as Codec<Q>>::decode(&self.payload) {
-            Ok(request) => reply_with(self.reply, handler(request).then(encode), self.runs_to_completion),
+            Ok(request) => self.reply_with(handler(request).then(encode)),
             Err(cause) => self.reject(AskError::InvalidRequest(cause)),
         }
     }
+
+    fn reply_with(self, outcome: Future<Outcome>) {
+        let Self { reply, runs_to_completion, admission, .. } = self;
+        if !runs_to_completion {
+            reply.follow(&outcome);
+        }
+        outcome.on_any(move |outcome| {
+            match outcome {
+                Err(FutureError::Abandoned) => drop(reply), // A graceful shutdown counts this.
+                outcome => reply.complete(outcome),
+            }
+            drop(admission);
+        });
+    }
 }
 
-fn reply_with(reply: Promise<Outcome>, outcome: Future<Outcome>, runs_to_completion: bool) {
-    if !runs_to_completion {
-        reply.follow(&outcome);
-    }
-    outcome.on_any(move |outcome| match outcome {
-        Err(FutureError::Abandoned) => drop(reply), // A graceful shutdown counts this.
-        outcome => reply.complete(outcome),
-    });
+/// What handles the requests for an id.
+enum Recipient {
+    Process(Arc<dyn AnyProcess>),
+    Router(Router),
 }
 
 impl Node {
-    pub(super) fn serve_ask(&self, from: Upid, id: &str, token: Token, request: EncodedRequest) {
-        let reject = |error| self.send_ask_message(&from, token, &Message::Reply(Err(error)));
+    pub(super) fn serve_ask(&self, from: Caller, id: &str, token: Token, request: EncodedRequest) {
+        let reject = |error| self.send_reply(&from, token, Err(error));
         let guard = self.in_flight();
-        if self.is_draining() && from.address() != self.address() {
+        if self.is_draining() && (from.via.is_some() || from.pid.address() != self.address()) {
             return reject(AskError::ShuttingDown);
         }
-        let Some(process) = self.process(id) else { return reject(AskError::NoSuchProcess) };
-        let (key, (reply, outcome)) = ((from.address(), token), Promise::reply());
+        let recipient = self.process(id).map(Recipient::Process);
+        let recipient = recipient.or_else(|| self.remote().routers.get(id).map(Recipient::Router));
+        let Some(recipient) = recipient else { return reject(AskError::NoSuchProcess) };
+        let (key, (reply, outcome)) = ((from.pid.address(), token), Promise::reply());
         let Some(cancel) = outcome.upstream() else { return };
         let mut in_flight = self.remote().incoming.0.lock();
         if in_flight.contains_key(&key) {
@@ -103,10 +130,14 @@ impl Node {
                 Err(_) if is_late => return, // The caller reports its own timeout.
                 Err(_) => Err(AskError::Abandoned),
             };
-            node.send_ask_message(&from, token, &Message::Reply(outcome));
+            node.send_reply(&from, token, outcome);
         });
         let EncodedRequest { name, payload, runs_to_completion, timeout: _ } = request;
-        process.request(IncomingRequest { name, payload, runs_to_completion, reply });
+        let request = IncomingRequest { name, payload, runs_to_completion, reply, admission: None };
+        match recipient {
+            Recipient::Process(process) => process.request(request),
+            Recipient::Router(router) => RawRequest(request).route(&router),
+        }
     }
 
     pub(super) fn cancel_incoming_ask(&self, caller: SocketAddr, token: Token) {

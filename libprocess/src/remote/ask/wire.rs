@@ -19,7 +19,7 @@ use crate::http::MESSAGE_BYTES_MAX;
 use crate::remote::token::Token;
 
 const REQUEST: &str = "libprocess.ask.Request";
-const REPLY: &str = "libprocess.ask.Reply";
+pub(in crate::remote) const REPLY: &str = "libprocess.ask.Reply";
 const CANCEL: &str = "libprocess.ask.Cancel";
 
 /// The part of a message that is reserved for the header and the request name.
@@ -52,9 +52,9 @@ pub(crate) fn is_ask_message(name: &str) -> bool {
 }
 
 /// Checks that a payload fits in a message.
-pub(super) fn payload(encoded: Vec<u8>) -> Result<Bytes, String> {
+pub(super) fn payload(encoded: Bytes) -> Result<Bytes, String> {
     let (bytes, limit) = (encoded.len(), MESSAGE_BYTES_MAX - HEADER_BYTES_MAX);
-    if bytes > limit { Err(format!("{bytes} bytes exceed the limit of {limit}")) } else { Ok(encoded.into()) }
+    if bytes > limit { Err(format!("{bytes} bytes exceed the limit of {limit}")) } else { Ok(encoded) }
 }
 
 /// Returns the name and body of a message.
@@ -83,7 +83,11 @@ pub(super) fn encode(token: Token, message: &Message) -> (&'static str, Vec<u8>)
 
 fn encode_error(error: &AskError) -> (u8, &[u8]) {
     let (status, text) = match error {
-        AskError::Abandoned | AskError::Timeout | AskError::ConnectionLost | AskError::Resolve(_) => (1, ""),
+        AskError::Abandoned
+        | AskError::Timeout
+        | AskError::ConnectionLost
+        | AskError::Resolve(_)
+        | AskError::NotSent(_) => (1, ""),
         AskError::NoSuchProcess => (2, ""),
         AskError::Overloaded => (3, ""),
         AskError::ShuttingDown => (4, ""),
