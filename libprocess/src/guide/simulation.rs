@@ -8,7 +8,7 @@
 //!
 //! 1. Give `check` a range of seeds and a function that takes a `Simulation`.
 //! 2. Add each machine with `Simulation::node`. Its closure spawns the machine's actors, and runs again after a crash.
-//! 3. Let time pass with `run_for`. In between, inject faults such as `cut` and `heal`, and draw every choice from the
+//! 3. Let time pass with `run_for`. In between, inject faults such as `crash`, `pause` and `cut`, and draw every choice from the
 //!    simulation, as with `chance` and `pick`.
 //! 4. Assert invariants inside the actors, so that they are checked during the faults. At the end, heal everything and
 //!    assert that the system recovers.

@@ -10,7 +10,7 @@ use libprocess::{Node, Time};
 use parking_lot::Mutex;
 
 use crate::disk::{Drive, SimulatedDisk};
-use crate::network::{Incarnation, Nic};
+use crate::network::{Arrival, Incarnation, Nic};
 use crate::run_queue::{NodeScheduler, RunQueue};
 use crate::skew::{Skew, SkewedClock};
 use crate::world::World;
@@ -72,6 +72,8 @@ pub(crate) struct Running {
     pub(crate) awake: bool,
     /// The true time of its next timer.
     pub(crate) alarm: Option<Time>,
+    /// What has arrived during a pause.
+    pub(crate) unread: Vec<Arrival>,
     incarnation: Incarnation,
     scheduler: Arc<NodeScheduler>,
     /// Runs no tasks, but shutting it down terminates the node as if its program were killed.
@@ -106,7 +108,17 @@ impl Running {
             }
         };
         let tasks = tokio.metrics().num_alive_tasks();
-        Ok(Self { node, clock, awake: true, alarm: None, incarnation, scheduler, tokio, tasks })
+        Ok(Self {
+            node,
+            clock,
+            awake: true,
+            alarm: None,
+            unread: Vec::new(),
+            incarnation,
+            scheduler,
+            tokio,
+            tasks,
+        })
     }
 
     /// Returns whether a task was spawned on tokio, where it would never run.

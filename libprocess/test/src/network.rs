@@ -74,8 +74,30 @@ pub(crate) enum Event {
 
 /// A notification to deliver to a node after the world's lock is released.
 pub(crate) enum Arrival {
-    Message { node: NodeId, port: Port, message: Message },
-    Disconnected { node: NodeId, port: Port, peer: SocketAddr },
+    Message {
+        node: NodeId,
+        port: Port,
+        message: Message,
+    },
+    Disconnected {
+        node: NodeId,
+        port: Port,
+        peer: SocketAddr,
+    },
+    /// Nothing has been sent on the connection.
+    Refused {
+        node: NodeId,
+        port: Port,
+        peer: SocketAddr,
+    },
+}
+
+impl Arrival {
+    pub(crate) fn node(&self) -> NodeId {
+        let (Self::Message { node, .. } | Self::Disconnected { node, .. } | Self::Refused { node, .. }) =
+            self;
+        *node
+    }
 }
 
 pub(crate) struct Message {
@@ -132,6 +154,8 @@ struct Connection {
     stalled: bool,
     /// Whether a cut has blocked the reset from the terminated receiver.
     reset_blocked: bool,
+    /// Whether it continues a connection that may have delivered messages.
+    is_replacement: bool,
 }
 
 /// The state of a connection.

@@ -1,5 +1,6 @@
 //! The run queue shared by all nodes.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -21,6 +22,8 @@ pub(crate) struct RunQueue {
 struct Queues {
     /// Unordered, because the next task is chosen at random.
     ready: Vec<(NodeId, Runnable)>,
+    /// The tasks of each paused node.
+    paused: BTreeMap<NodeId, Vec<Runnable>>,
     /// The tasks of crashed nodes.
     dead: Vec<Runnable>,
     panics: Vec<String>,
@@ -37,12 +40,29 @@ impl RunQueue {
         self.queues.lock().ready.swap_remove(index)
     }
 
+    /// Holds back a node's tasks.
+    pub(crate) fn pause(&self, node: NodeId) {
+        let queues = &mut *self.queues.lock();
+        let tasks = queues.ready.extract_if(.., |(of, _)| *of == node).map(|(_, runnable)| runnable);
+        queues.paused.entry(node).or_default().extend(tasks);
+    }
+
+    pub(crate) fn resume(&self, node: NodeId) {
+        let queues = &mut *self.queues.lock();
+        let tasks = queues.paused.remove(&node).unwrap_or_default();
+        queues.ready.extend(tasks.into_iter().map(|runnable| (node, runnable)));
+    }
+
+    pub(crate) fn is_paused(&self, node: NodeId) -> bool {
+        self.queues.lock().paused.contains_key(&node)
+    }
+
     /// Moves a node's tasks out of the run queue.
     fn remove(&self, node: NodeId) {
+        self.pause(node);
         let queues = &mut *self.queues.lock();
-        let (gone, ready): (Vec<_>, Vec<_>) = queues.ready.drain(..).partition(|(of, _)| *of == node);
-        queues.ready = ready;
-        queues.dead.extend(gone.into_iter().map(|(_, runnable)| runnable));
+        let tasks = queues.paused.remove(&node).unwrap_or_default();
+        queues.dead.extend(tasks);
     }
 
     /// Drops the tasks of crashed nodes, including any that dropping them schedules.
@@ -87,6 +107,8 @@ impl Scheduler for NodeScheduler {
         let queues = &mut *self.ready.queues.lock();
         if self.dead.load(Ordering::SeqCst) {
             queues.dead.push(runnable);
+        } else if let Some(paused) = queues.paused.get_mut(&self.node) {
+            paused.push(runnable);
         } else {
             queues.ready.push((self.node, runnable));
         }

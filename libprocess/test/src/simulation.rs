@@ -345,6 +345,11 @@ impl Simulation {
 
     /// Delivers a notification to a node. The world's lock must not be held.
     fn deliver(&mut self, arrival: Option<Arrival>) {
+        if let Some(node) = arrival.as_ref().map(Arrival::node).filter(|node| self.ready.is_paused(*node))
+            && let Some(running) = &mut self.machines[node.index()].running
+        {
+            return running.unread.extend(arrival);
+        }
         match arrival {
             Some(Arrival::Message { node, port, message }) => {
                 self.wake(node);
@@ -356,6 +361,10 @@ impl Simulation {
             Some(Arrival::Disconnected { node, port, peer }) => {
                 self.wake(node);
                 port.disconnected(peer);
+            }
+            Some(Arrival::Refused { node, port, peer }) => {
+                self.wake(node);
+                port.refused(peer);
             }
             None => {}
         }

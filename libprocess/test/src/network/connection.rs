@@ -81,6 +81,7 @@ impl World {
             last_arrival: earliest,
             stalled: false,
             reset_blocked: false,
+            is_replacement: false,
         };
         self.network.connections.insert(number, connection);
         self.network.current.insert((from.node, to_address), number);
@@ -108,7 +109,10 @@ impl World {
         let earliest = connection.last_arrival.clamp(self.now, latest) + Duration::from_nanos(1);
         let kept = if connection.stalled { 0 } else { kept };
         self.retire(number, kept, "replaced");
-        self.open(incarnation, to_address, waiting, earliest);
+        let replacement = self.open(incarnation, to_address, waiting, earliest);
+        if let Some(connection) = self.network.connections.get_mut(&replacement) {
+            connection.is_replacement = true;
+        }
     }
 
     /// Transmits the queued messages if the connection is open.
@@ -254,13 +258,19 @@ impl World {
         let connection = self.network.connections.get(&number)?;
         let (from, peer, sent) = (connection.from, connection.to_address, connection.sent);
         let through = connection.to.is_some_and(|to| !self.is_cut(from.node, to)) && !connection.stalled;
+        let is_unused = connection.stage == Stage::Connecting && !connection.is_replacement;
         let kept = match connection.stage {
             Stage::Tail(_) => return None,
             Stage::Open(_) if through => self.random_index(sent + 1),
             _ => 0,
         };
         self.retire(number, kept, why);
-        Some(Arrival::Disconnected { node: from.node, port: self.port(from)?.clone(), peer })
+        let (node, port) = (from.node, self.port(from)?.clone());
+        Some(if is_unused {
+            Arrival::Refused { node, port, peer }
+        } else {
+            Arrival::Disconnected { node, port, peer }
+        })
     }
 
     /// Closes a connection on the sender's side, but delivers the messages in flight.

@@ -21,6 +21,27 @@ impl Simulation {
         running.kill(&self.ready, &self.world);
     }
 
+    /// Suspends a node until it is [resumed](Self::resume) or crashes, as `SIGSTOP` or a long stall does. Its clock keeps
+    /// running and its connections stay open, but none of its tasks run, and what it receives waits.
+    pub fn pause(&mut self, id: NodeId) {
+        let Some(machine) = self.machines.get(id.index()).filter(|machine| machine.running.is_some()) else {
+            return;
+        };
+        self.world.lock().note(format_args!("{} pauses", machine.name));
+        self.ready.pause(id);
+    }
+
+    /// Lets a [paused](Self::pause) node run again.
+    pub fn resume(&mut self, id: NodeId) {
+        let Some(machine) = self.machines.get_mut(id.index()).filter(|_| self.ready.is_paused(id)) else {
+            return;
+        };
+        self.world.lock().note(format_args!("{} resumes", machine.name));
+        let arrivals = machine.running.as_mut().map(|running| std::mem::take(&mut running.unread));
+        self.ready.resume(id);
+        arrivals.into_iter().flatten().for_each(|arrival| self.deliver(Some(arrival)));
+    }
+
     /// Schedules a crash in the middle of a handler. After `changes` more disk changes or syncs, the next one
     /// is not applied and crashes the node. Nothing that the handler does afterward is observable.
     pub fn crash_at_change(&mut self, id: NodeId, changes: u64) {
