@@ -7,7 +7,8 @@
 //!
 //! The agents first run in the master's process, then in a separate one. In the second case the master's CPU
 //! time is compared with one thread that only decodes and stores the same bytes. A full run takes several
-//! minutes; select shapes, such as `2000x5x20`, for a shorter one.
+//! minutes; select shapes, such as `2000x5x20`, for a shorter one. `secure-largest` adds a secure failover with as many
+//! agents as the open file limit allows.
 
 mod bare_tls;
 mod baseline;
@@ -75,6 +76,9 @@ fn main() -> ExitCode {
     );
     if wanted(secure::SHAPE) {
         bars.push(runtime.block_on(secure::measure(scaled(secure::SHAPE))));
+    }
+    if named.iter().any(|name| *name == secure::LARGEST) {
+        bars.push(runtime.block_on(secure::measure(scaled(secure::largest_shape()))));
     }
     println!();
     bars::print_bars(&bars);

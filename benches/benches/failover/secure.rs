@@ -15,17 +15,31 @@ use mesos_auth::Role;
 use mesos_auth::authority::{Authority, Grants, Member};
 use mesos_daemon::security::transport;
 use mesos_master::Flags;
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use stout::flags::{Parsed, Parser};
 
 use crate::bare_tls;
 use crate::master::{Master, new_directory};
 use bench_support::shape::Shape;
 
-/// All agents share one process, which needs three file descriptors for each, and polls the files of each.
+/// All agents share one process, which polls the files of each.
 pub(crate) const SHAPE: Shape = Shape::new(1_000, 5, 2);
+/// The argument that selects [`largest_shape`].
+pub(crate) const LARGEST: &str = "secure-largest";
+/// An agent has three for its port, one for its connection, and one for the master's probe.
+const DESCRIPTORS_PER_AGENT: u64 = 5;
+const OTHER_DESCRIPTORS: u64 = 500;
 const HOST: &str = "127.0.0.1";
 /// The number of agents that connect at once. Real ones spread over `--registration_backoff_factor`.
 const CONCURRENCY: usize = 100;
+
+/// Raises the open file limit, and returns the shape with the most agents that it allows, up to 20,000.
+pub(crate) fn largest_shape() -> Shape {
+    let (_, most) = getrlimit(Resource::RLIMIT_NOFILE).expect("failed to read the open file limit");
+    setrlimit(Resource::RLIMIT_NOFILE, most, most).expect("failed to raise the open file limit");
+    let agents = (most.saturating_sub(OTHER_DESCRIPTORS) / DESCRIPTORS_PER_AGENT).min(20_000);
+    Shape { agents: agents as usize, ..SHAPE }
+}
 
 /// Returns the profile's flags if a master's directory has a certificate authority.
 pub(crate) fn flags(directory: &Path) -> Option<Flags> {
@@ -75,7 +89,7 @@ async fn fail_over(mut master: Master, shape: Shape, bundles: &[PathBuf]) -> (Du
         let mut node = Node::builder().bind(SocketAddr::new(address(agent).into(), 0));
         if let Some(bundle) = bundles.get(agent) {
             let (tls, policy) = transport(Some(bundle), Role::Agent).expect("an invalid bundle");
-            node = node.tls(tls.expect("a bundle enables TLS")).access_policy(Arc::new(policy));
+            node = node.tls(tls.expect("a bundle enables TLS")).access_policy(Arc::new(policy)).duplex();
         }
         let node = node.start().await.expect("failed to start a node; raise the open file limit");
         all.push((Agents::start(&node, &pid, std::iter::once(shape.message(agent))), node));
@@ -128,7 +142,7 @@ async fn handshakes(master_bundle: &Path, agent_bundle: &Path, count: usize) -> 
 pub(crate) async fn measure(shape: Shape) -> String {
     let directory = new_directory();
     let (master, agents) = issue(directory.path(), shape.agents).expect("failed to set up the profile");
-    let (own, bare) = handshakes(&master, &agents[0], shape.agents / 2).await;
+    let (own, bare) = handshakes(&master, &agents[0], shape.agents.min(SHAPE.agents) / 2).await;
     println!(
         "\nCPU time of a handshake with one request: {own:.2} ms in the master, {bare:.2} ms in OpenSSL alone"
     );

@@ -3,6 +3,7 @@
 mod addresses;
 mod authority;
 mod commands;
+mod connections;
 mod console;
 mod doctor;
 mod fixture;

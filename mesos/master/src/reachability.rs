@@ -1,4 +1,7 @@
-//! The master's connections to agents: an agent is admitted only once the master can connect to it.
+//! The master's connections to agents: an agent is admitted only once the master's messages reach it.
+//!
+//! Under the secure profile, they use the agent's own connection. Clients still need the agent's port, so the master
+//! probes that.
 
 mod failures;
 mod identity;
@@ -30,6 +33,15 @@ const WAITING_MAX: usize = 10;
 const AGENT_ID: &str = "slave(1)";
 
 type Registration = Box<dyn FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) + Send>;
+
+/// When the master probes the port of an agent whose own connection it uses.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PortCheck {
+    /// A new agent is not admitted until its port works.
+    BeforeAdmission,
+    /// A failover does not wait for the probes.
+    AfterAdmission,
+}
 
 #[derive(Default)]
 pub(crate) struct Reachability {
@@ -69,7 +81,10 @@ impl MasterProcess {
             return;
         }
         *connected_at = cx.now();
-        cx.relink(agent);
+        // The agent replaces a connection that it has opened.
+        if !cx.node().uses_incoming_connection(agent.address()) {
+            cx.relink(agent);
+        }
         // Messages on the old connection may be lost. Until the agent has reregistered, which reconciles its
         // state, pings ask it to do so.
         let Some(connection) = self.peers.find(agent) else { return };
@@ -84,6 +99,7 @@ impl MasterProcess {
         cx: &mut Context<Self>,
         agent: &Upid,
         hostname: Option<String>,
+        port_check: PortCheck,
         registration: impl FnOnce(&mut Self, &mut Context<Self>) + Send + 'static,
     ) {
         self.reachability.connected_at.entry(agent.clone()).or_insert(cx.now());
@@ -96,7 +112,15 @@ impl MasterProcess {
             return;
         }
         let agent = agent.clone();
-        let mut connected = cx.node().connected(agent.address());
+        let address = agent.address();
+        let mut connected = match (cx.node().uses_incoming_connection(address), port_check) {
+            (true, PortCheck::BeforeAdmission) => cx.node().probe(address, PROBE_TIMEOUT),
+            (true, PortCheck::AfterAdmission) => {
+                self.probe_port(cx, agent.clone(), hostname.clone());
+                cx.node().connected(address)
+            }
+            (false, _) => cx.node().connected(address),
+        };
         match (&mut connected).now_or_never() {
             Some(outcome) => self.connection_settled(cx, agent, hostname, outcome),
             None => {
@@ -146,10 +170,13 @@ impl MasterProcess {
     pub(crate) fn probe_silent_agent(&mut self, cx: &mut Context<Self>, id: &AgentId) {
         let Some(agent) = self.cluster.state().agent(id) else { return };
         let Ok(pid) = agent.peer.pid.parse::<Upid>() else { return };
-        let hostname = agent.info.hostname.clone();
+        self.probe_port(cx, pid, Some(agent.info.hostname.clone()));
+    }
+
+    fn probe_port(&mut self, cx: &mut Context<Self>, pid: Upid, hostname: Option<String>) {
         cx.spawn(cx.node().probe(pid.address(), PROBE_TIMEOUT), move |master, cx, outcome| {
             if let Err(cause) = outcome {
-                master.connection_failed(cx, pid, Some(hostname), Cause::Connection(cause.to_string()));
+                master.connection_failed(cx, pid, hostname, Cause::Connection(cause.to_string()));
             }
         });
     }
@@ -194,7 +221,13 @@ impl MasterProcess {
             let probed = cx.node().probe(address, PROBE_TIMEOUT);
             cx.spawn(probed, move |master, cx, outcome| match outcome {
                 Ok(()) => master.confirm_repair(cx, address),
-                Err(_) => master.probe_failed_address(cx, address),
+                Err(_) => {
+                    // An admitted agent makes no further attempts that would keep the failure current.
+                    if cx.node().uses_incoming_connection(address) {
+                        master.reachability.failures.renew(address, cx.now());
+                    }
+                    master.probe_failed_address(cx, address);
+                }
             });
         });
     }

@@ -9,6 +9,7 @@ use libprocess::{Context, Node, Pid, Process, Upid};
 use mesos_cluster::{Input, ReportReader};
 
 use crate::process::MasterProcess;
+use crate::reachability::PortCheck;
 
 /// The number of decoder actors. It is independent of the CPU count, so that simulations behave the same on
 /// every machine.
@@ -87,11 +88,13 @@ impl Decoder {
                 report.mark_hostname_unproven();
             }
             master.renew_connection(cx, &from);
-            master.handle_agent_registration(cx, &from, hostname, |peer, principal| Input::ReregisterAgent {
-                peer,
-                principal,
-                report,
-            });
+            master.handle_agent_registration(
+                cx,
+                &from,
+                hostname,
+                PortCheck::AfterAdmission,
+                |peer, principal| Input::ReregisterAgent { peer, principal, report },
+            );
         });
     }
 }

@@ -22,6 +22,7 @@ use tracing::{info, warn};
 use crate::metrics::Received;
 use crate::peers::UNKNOWN_CONNECTION;
 use crate::process::MasterProcess;
+use crate::reachability::PortCheck;
 use crate::security;
 
 /// A `RegisterSlaveMessage` with what the agent has appended to it.
@@ -102,12 +103,18 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
             master.renew_connection(cx, from);
         }
         let hostname = Some(message.slave.hostname.clone());
-        master.handle_agent_registration(cx, from, hostname, |peer, principal| Input::RegisterAgent {
-            peer,
-            principal,
-            message: Box::new(message),
-            announcement,
-        });
+        master.handle_agent_registration(
+            cx,
+            from,
+            hostname,
+            PortCheck::BeforeAdmission,
+            |peer, principal| Input::RegisterAgent {
+                peer,
+                principal,
+                message: Box::new(message),
+                announcement,
+            },
+        );
     });
     cx.install(|master: &mut MasterProcess, cx, from, _: PongSlaveMessage| master.pong(cx, from));
     cx.install_raw(ReregisterSlaveMessage::wire_name(), |master, cx, from, message| {
@@ -301,6 +308,7 @@ impl MasterProcess {
         cx: &mut Context<Self>,
         from: &Upid,
         hostname: Option<String>,
+        port_check: PortCheck,
         input: impl FnOnce(AgentPeer, Option<String>) -> Input + Send + 'static,
     ) {
         // A sender without an address cannot register.
@@ -309,7 +317,7 @@ impl MasterProcess {
         }
         let agent = from.clone();
         self.after_authentication(cx, from, move |master, cx| {
-            master.after_connecting(cx, &agent.clone(), hostname, move |master, cx| {
+            master.after_connecting(cx, &agent.clone(), hostname, port_check, move |master, cx| {
                 master.register_agent(cx, &agent, input);
             });
         });

@@ -112,6 +112,10 @@ impl AccessPolicy for PeerPolicy {
         }
     }
 
+    fn proves_address(&self, own: SocketAddr, claimed: SocketAddr, certificate: &Certificate) -> bool {
+        self.certificates.as_ref().is_some_and(|known| known.proves_address(own, claimed, certificate))
+    }
+
     fn principal(&self, node: SocketAddr) -> Option<String> {
         self.certificate(node)?.common_name.clone()
     }

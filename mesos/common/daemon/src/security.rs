@@ -12,6 +12,7 @@ pub mod sync;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use libprocess::http::{Authenticator, Certificate, Client, CombinedAuthenticator, Request};
 use libprocess::tls::{Settings, Tls};
@@ -33,6 +34,10 @@ pub const DEFAULT_DIRECTORY: &str = "/etc/mesos/security";
 
 /// The realm in all challenges of the secure profile, so that a browser asks for a password only once.
 pub(crate) const REALM: &str = "mesos";
+
+/// A broken link ends the tasks of frameworks that do not checkpoint, so heartbeats must not break it sooner than TCP
+/// would. The master's pings detect failed agents.
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 
 /// Whether a node can have TLS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,6 +95,7 @@ impl DaemonNode<'_> {
         let policy =
             DaemonPolicy::new(self.access, peers, self.default_authenticators().map_err(io::Error::other)?);
         let builder = self.network.node_with(self.port, tls).map_err(io::Error::other)?;
+        let builder = if is_secure { builder.duplex().heartbeat_timeout(HEARTBEAT_TIMEOUT) } else { builder };
         let closed = |builder: NodeBuilder, config: &RealmConfig<'_>| {
             builder.authenticator(config.realm, Arc::new(CombinedAuthenticator::new([])))
         };

@@ -84,6 +84,13 @@ impl Failures {
         Some(self.0.entry(address).or_insert(Failure { peer, hostname, cause, since: now, latest: now }))
     }
 
+    /// Postpones the expiry of an address's failure.
+    pub(super) fn renew(&mut self, address: SocketAddr, now: Time) {
+        if let Some(failure) = self.0.get_mut(&address) {
+            failure.latest = now;
+        }
+    }
+
     /// Returns the cause of an address's failure, and forgets a failure that has expired.
     pub(super) fn current(&mut self, address: SocketAddr, now: Time) -> Option<&Cause> {
         if !self.0.get(&address)?.is_current(now) {

@@ -49,6 +49,20 @@ impl Certificates {
         Ok((role, certificate))
     }
 
+    /// Only a master trusts a certificate for that, and only an agent's, whose holder controls its host anyway.
+    pub(super) fn proves_address(
+        &self,
+        own: SocketAddr,
+        claimed: SocketAddr,
+        certificate: &Certificate,
+    ) -> bool {
+        let ip = claimed.ip().to_canonical();
+        let is_of_agent = matches!(Role::of(certificate), Some((Role::Agent, _)));
+        // Every host has a loopback address, and another master on the agent's host is likely to have this port.
+        let is_ambiguous = ip.is_loopback() && !own.ip().is_loopback() || claimed.port() == own.port();
+        self.own_role == Role::Master && is_of_agent && certificate.addresses.contains(&ip) && !is_ambiguous
+    }
+
     pub(super) fn remember(&self, node: SocketAddr, certificate: &Certificate) {
         if self.senders.read().recent.get(&node).is_some_and(|known| **known == *certificate) {
             return;

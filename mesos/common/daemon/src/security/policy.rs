@@ -82,6 +82,10 @@ impl AccessPolicy for DaemonPolicy {
         self.peers.as_ref().map_or(Verdict::Accept, |peers| peers.check_message(own, origin))
     }
 
+    fn proves_address(&self, own: SocketAddr, claimed: SocketAddr, certificate: &Certificate) -> bool {
+        self.peers.as_ref().is_some_and(|peers| peers.proves_address(own, claimed, certificate))
+    }
+
     fn principal(&self, node: SocketAddr) -> Option<String> {
         self.peers.as_ref()?.principal(node)
     }
