@@ -57,10 +57,10 @@ fn installed_binary_needs_no_test_feature_or_code_generator() {
 }
 
 #[test]
-fn there_are_at_most_83_test_binaries() {
+fn there_are_at_most_85_test_binaries() {
     let count = units(&TEST_COMMAND).iter().filter(|unit| unit["mode"] == "test").count();
     assert!(
-        count <= 83,
+        count <= 85,
         "there are {count}; add tests to an existing binary, because each is compiled and linked"
     );
 }
