@@ -12,6 +12,7 @@ def prepare() -> None:
     os.environ.update(
         CARGO_TERM_COLOR="never",
         MESOS_TEST_DOCKER_SECCOMP=str(REPOSITORY / "target/docker/seccomp.json"),
+        MESOS_TEST_ETCD=str(REPOSITORY / "target/etcd/usr/bin/etcd"),
         MESOS_TEST_PYTHON=str(REPOSITORY / "target/python/bin/python"),
         # A test fails instead of skipping if a component is missing.
         MESOS_TEST_SKIP_FORBIDDEN="1",

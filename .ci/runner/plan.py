@@ -85,6 +85,7 @@ RELEASE = [
     long_check("crates", ".ci/crates"),
     long_check("two-machines", ".ci/two-machines"),
     long_check("libprocess-seeds", "cargo test --release -p libprocess-test -- --ignored"),
+    long_check("sharding-seeds", "cargo test --release -p libprocess-cluster -- --ignored"),
     long_check("paxos-seeds", "cargo test --release -p mesos-paxos -- --ignored"),
     long_check(
         "cluster-seeds",

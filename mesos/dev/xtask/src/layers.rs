@@ -12,6 +12,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-api-client",
         "mesos-task-options",
         "mesos-discovery",
+        "libprocess-cluster",
         "libprocess-grpc",
         "libprocess-test",
     ],

@@ -8,8 +8,9 @@ use crate::workspace::{Package, packages, root};
 const SYSTEM_CRATES: [&str; 5] = ["caps", "libc", "nix", "rustix", "syscalls"];
 
 /// Libraries that must stay available on other Unix systems.
-const PORTABLE: [&str; 8] = [
+const PORTABLE: [&str; 9] = [
     "libprocess",
+    "libprocess-cluster",
     "libprocess-grpc",
     "libprocess-stout",
     "libprocess-test",

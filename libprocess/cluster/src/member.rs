@@ -1,0 +1,133 @@
+//! The task that keeps a node in its cluster, from the join to the leave.
+
+mod reconciler;
+mod term;
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::{Either, select};
+use libprocess::{Context, Failure, Process};
+use reconciler::Reconciler;
+pub(crate) use term::Term;
+use tracing::{info, warn};
+
+use crate::Error;
+use crate::shared::{Phase, Shared};
+use crate::store::StoreError;
+
+/// Makes the node leave in a graceful shutdown, and stop serving in any other.
+pub(crate) struct Guard(pub(crate) Arc<Shared>);
+
+impl Process for Guard {
+    const ID_PREFIX: &'static str = "cluster";
+
+    async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+        Ok(leave(&self.0, self.0.outbox.failures()).await?)
+    }
+
+    fn finalize(&mut self, _cx: &mut Context<Self>) {
+        self.0.end(Err(Error::Stopped));
+    }
+}
+
+/// `failures` is the number of tells that had failed when the leave was requested.
+pub(crate) async fn leave(shared: &Shared, failures: u64) -> Result<(), Error> {
+    let before = shared.phase.update(|phase| match phase {
+        Phase::Leaving | Phase::Ended(_) => phase.clone(),
+        _ => std::mem::replace(phase, Phase::Leaving),
+    });
+    if before == Phase::New {
+        shared.end(Ok(()));
+    }
+    shared.refresh.notify_one();
+    let outcome = shared
+        .phase
+        .wait_for(|phase| if let Phase::Ended(outcome) = phase { Some(outcome.clone()) } else { None })
+        .await;
+    match outcome {
+        Err(error @ Error::UncleanLeave(_)) => Err(error),
+        // A node that could not join has nothing to hand over, and one that has left has reported its losses.
+        _ if before.has_ended() => Ok(()),
+        _ => match shared.outbox.undelivered_since(failures) {
+            0 => Ok(()),
+            count => {
+                Err(Error::UncleanLeave(format!("{count} queued tells have failed or were not delivered")))
+            }
+        },
+    }
+}
+
+/// Runs one term after another, until the node leaves or fails to join.
+pub(crate) async fn run(shared: Arc<Shared>) {
+    let ended = pin!(shared.phase.wait_until(Phase::has_ended));
+    if let Either::Right((outcome, _)) = select(ended, pin!(run_terms(&shared))).await {
+        shared.end(outcome);
+    }
+}
+
+async fn run_terms(shared: &Arc<Shared>) -> Result<(), Error> {
+    let (clock, ttl) = (shared.node.clock(), shared.settings.lease_ttl);
+    let join_deadline = clock.now() + ttl;
+    let mut lost: Option<Arc<Term>> = None;
+    let mut reported = None;
+    loop {
+        // This frees the shards before the lease would expire.
+        if let Some(term) = &lost
+            && term.revoke().await.is_ok()
+        {
+            lost = None;
+        }
+        let error = match Term::begin(shared).await {
+            Ok(term) => match run_term(shared, &term).await {
+                Ok(()) => return finish_leaving(shared, &term).await,
+                Err(error) => {
+                    shared.terminate_shards();
+                    lost = Some(term);
+                    error
+                }
+            },
+            Err(error) => error.into(),
+        };
+        let is_temporary = matches!(error, Error::Store(StoreError::Unavailable(_) | StoreError::Expired));
+        let outcome = match shared.phase.read(Phase::clone) {
+            Phase::Joining if !is_temporary || clock.now() >= join_deadline => Some(Err(error.clone())),
+            Phase::Leaving => {
+                Some(Err(Error::UncleanLeave(format!("it could not hand over its shards: {error}"))))
+            }
+            _ => None,
+        };
+        if let Some(outcome) = outcome {
+            if let Some(term) = lost {
+                // Otherwise it expires.
+                let _ = term.revoke().await;
+            }
+            return outcome;
+        }
+        if reported.replace(error.clone()).as_ref() != Some(&error) {
+            warn!(%error, "this node has no lease, and serves no keys until it gets one");
+        }
+        pause(shared, if is_temporary { ttl / 20 } else { ttl }).await;
+    }
+}
+
+/// Waits for `time`, or until the node is told to leave.
+async fn pause(shared: &Shared, time: Duration) {
+    shared.node.clock().timeout(time, shared.phase.wait_until(|phase| *phase == Phase::Leaving)).await;
+}
+
+/// Returns `Ok` once the node has handed everything over.
+async fn run_term(shared: &Arc<Shared>, term: &Arc<Term>) -> Result<(), Error> {
+    match select(pin!(term.keep()), pin!(Reconciler::new(shared, term).run())).await {
+        Either::Left((error, _)) => Err(error.into()),
+        Either::Right((outcome, _)) => outcome,
+    }
+}
+
+async fn finish_leaving(shared: &Shared, term: &Term) -> Result<(), Error> {
+    // Otherwise it expires, and no entry depends on it.
+    let _ = term.revoke().await;
+    info!("left the cluster");
+    shared.unclean_stop.lock().take().map_or(Ok(()), |cause| Err(Error::UncleanLeave(cause)))
+}

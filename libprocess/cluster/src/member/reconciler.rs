@@ -1,0 +1,249 @@
+//! Lists the store, publishes what it says, and takes the steps that the [`View`] asks for.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::{join_all, select};
+use futures::{StreamExt, stream};
+use tracing::{debug, info, warn};
+
+use super::Term;
+use crate::Error;
+use crate::envelope::REFRESH;
+use crate::placement::{ShardId, shard_of};
+use crate::routes::router_of;
+use crate::shard::Shard;
+use crate::shared::{Phase, Shared};
+use crate::store::StoreError;
+use crate::view::{Holding, Role, Step, View, entry_value, shard_entry_name};
+
+/// The least time between two listings.
+const LISTING_GAP: Duration = Duration::from_millis(10);
+
+/// The number of changes that are sent to the store at once.
+const CONCURRENT_CHANGES: usize = 32;
+
+/// How long a leaving node still answers, for the requests that others have sent before they learned of it.
+const LINGER: Duration = Duration::from_millis(200);
+
+pub(super) struct Reconciler<'a> {
+    shared: &'a Arc<Shared>,
+    term: &'a Arc<Term>,
+    /// Whether the node's own entry has been seen.
+    has_entered: bool,
+    /// Whether the other members have yet to be told of a change.
+    has_news: bool,
+}
+
+/// A write to the store.
+enum Change {
+    Create(String),
+    Remove(String, u64),
+}
+
+/// What follows a pass.
+enum Next {
+    Wait,
+    Repeat,
+    /// The node is leaving, and has no entry left.
+    Finish,
+}
+
+impl<'a> Reconciler<'a> {
+    pub(super) fn new(shared: &'a Arc<Shared>, term: &'a Arc<Term>) -> Self {
+        Self { shared, term, has_entered: false, has_news: false }
+    }
+
+    /// Returns `Ok` once the node has left, and an error if the lease is of no more use.
+    pub(super) async fn run(mut self) -> Result<(), Error> {
+        while !matches!(self.step().await?, Next::Finish) {}
+        // The node still follows the owners, for the messages that its stop hooks have queued.
+        let following = async {
+            while self.list().await.is_ok() || self.term.is_valid() {
+                self.wait().await;
+            }
+        };
+        select(pin!(following), pin!(self.say_farewell())).await;
+        Ok(())
+    }
+
+    async fn step(&mut self) -> Result<Next, Error> {
+        let next = match self.pass().await {
+            Err(Error::Store(error @ StoreError::Unavailable(_))) => {
+                debug!(%error, "failed to read or change the lease store");
+                self.stop_actors_if_leaving();
+                self.term.sleep(self.term.ttl / 20).await;
+                Next::Repeat
+            }
+            outcome => outcome?,
+        };
+        match next {
+            Next::Wait => self.wait().await,
+            Next::Repeat => self.term.sleep(LISTING_GAP).await,
+            Next::Finish => {}
+        }
+        Ok(next)
+    }
+
+    async fn wait(&self) {
+        self.term.sleep(LISTING_GAP).await;
+        self.shared.node.clock().timeout(self.term.interval(), self.shared.refresh.notified()).await;
+    }
+
+    async fn list(&self) -> Result<View, StoreError> {
+        let Shared { node, routes, refresh_requests, settings, .. } = &**self.shared;
+        let waiting = std::mem::take(&mut *refresh_requests.lock());
+        let view = View::of(&self.term.call(self.term.lease.list()).await?, settings.shards);
+        for route in routes.update(|routes| routes.set_view(node, &view)) {
+            let grace_period = node.clock().sleep(self.term.interval());
+            grace_period.on_any(move |_| route.is_lost.update(|is_lost| *is_lost = true));
+        }
+        waiting.into_iter().for_each(|request| request.reply(Bytes::new()));
+        Ok(view)
+    }
+
+    async fn pass(&mut self) -> Result<Next, Error> {
+        let view = self.list().await?;
+        if std::mem::take(&mut self.has_news) {
+            self.shared.node.run(self.ask_to_refresh(&view));
+        }
+        let is_leaving = self.shared.phase.read(|phase| *phase == Phase::Leaving);
+        let mut changes = Vec::from_iter(self.own_change(&view, is_leaving)?);
+        if changes.is_empty() {
+            let shards = 0..self.shared.settings.shards;
+            changes.extend(shards.filter_map(|shard| self.take_step(&view, shard)));
+            self.start_singletons();
+        }
+        if !changes.is_empty() {
+            self.has_news = true;
+            self.apply(changes).await?;
+            return Ok(Next::Repeat);
+        }
+        if self.has_entered && self.shared.phase.update(Phase::finish_joining) {
+            info!(members = view.members().count(), "joined the cluster");
+        }
+        Ok(if is_leaving && self.shared.shards.read().is_empty() { Next::Finish } else { Next::Wait })
+    }
+
+    /// Returns the change of the node's own entry, which comes before those of shards.
+    fn own_change(&mut self, view: &View, is_leaving: bool) -> Result<Option<Change>, Error> {
+        let own = view.node(self.term.lease_id());
+        let name = self.shared.settings.role.entry_name(self.term.lease_id());
+        // Of two nodes that join at once, the later one gives way.
+        if let Some(other) =
+            view.mismatch.filter(|other| own.is_none_or(|own| other.revision < own.revision) && !is_leaving)
+        {
+            let own = self.shared.settings.shards;
+            return Err(Error::ShardCountMismatch { own, other: other.shards, other_node: other.address });
+        }
+        self.has_entered |= own.is_some();
+        match own {
+            Some(own) => Ok(is_leaving.then_some(Change::Remove(name, own.revision))),
+            None if is_leaving => Ok(None),
+            None if self.has_entered => Err(StoreError::Expired.into()),
+            None => Ok(Some(Change::Create(name))),
+        }
+    }
+
+    /// Takes the next step for a shard, or returns it if it is a write.
+    fn take_step(&self, view: &View, id: ShardId) -> Option<Change> {
+        let shard = self.shared.shards.read().get(&id).cloned();
+        let held = shard.as_ref().map(|shard| (shard.revision, shard.holding()));
+        match view.step(id, self.term.lease_id(), held)? {
+            Step::Claim => return Some(Change::Create(shard_entry_name(id))),
+            Step::Remove(revision) => return Some(Change::Remove(shard_entry_name(id), revision)),
+            Step::Serve(revision) => {
+                _ = self.shared.shards.write().insert(id, Shard::new(id, revision, self.term))
+            }
+            Step::HandOver => self.hand_over(shard?),
+            Step::Forget => {
+                self.shared.shards.write().remove(&id);
+                shard?.terminate();
+                return self.take_step(view, id);
+            }
+        }
+        None
+    }
+
+    /// Without the store, the actors can at least save before the lease ends.
+    fn stop_actors_if_leaving(&self) {
+        if self.shared.phase.read(|phase| *phase == Phase::Leaving) {
+            let shards: Vec<_> = self.shared.shards.read().values().cloned().collect();
+            shards
+                .into_iter()
+                .filter(|shard| shard.holding() == Holding::Serving)
+                .for_each(|shard| self.hand_over(shard));
+        }
+    }
+
+    fn hand_over(&self, shard: Arc<Shard>) {
+        self.shared.handovers.fetch_add(1, Ordering::Relaxed);
+        shard.begin_handover();
+        let shared = Arc::clone(self.shared);
+        self.shared.node.run(async move {
+            if let Err(cause) = shard.hand_over(&shared).await {
+                warn!(cause, "handing over a shard whose actors have not stopped cleanly");
+                if shared.phase.read(|phase| *phase == Phase::Leaving) {
+                    shared.unclean_stop.lock().get_or_insert(cause);
+                }
+            }
+            shared.handovers.fetch_sub(1, Ordering::Relaxed);
+            shared.refresh.notify_one();
+        });
+    }
+
+    fn start_singletons(&self) {
+        let kinds = self.shared.kinds.read().clone();
+        for (name, _) in kinds.iter().filter(|(_, kind)| kind.is_singleton()) {
+            let shard = self.shared.shards.read().get(&shard_of(name, self.shared.settings.shards)).cloned();
+            if let Some(shard) =
+                shard.filter(|shard| shard.holding() == Holding::Serving && self.term.is_valid())
+                && let Ok(host) = shard.host(self.shared, name, name)
+            {
+                host.start(name);
+            }
+        }
+    }
+
+    async fn apply(&self, changes: Vec<Change>) -> Result<(), StoreError> {
+        let (term, value) =
+            (self.term, &entry_value(self.shared.node.address(), self.shared.settings.shards));
+        let apply = async |change| match change {
+            Change::Create(name) => term.call(term.lease.create(&name, value)).await,
+            Change::Remove(name, revision) => term.call(term.lease.remove(&name, revision)).await,
+        };
+        let changes: Vec<_> = changes.into_iter().map(apply).collect();
+        let mut outcomes = stream::iter(changes).buffered(CONCURRENT_CHANGES);
+        while let Some(outcome) = outcomes.next().await {
+            outcome?;
+        }
+        Ok(())
+    }
+
+    /// Has the other members list the store. The future returns whether all other nodes have.
+    fn ask_to_refresh(&self, view: &View) -> impl Future<Output = bool> + use<> {
+        let others = view.nodes.iter().filter(|(_, holder)| holder.lease != self.term.lease_id());
+        let (members, clients): (Vec<_>, Vec<_>) = others.partition(|(role, _)| *role == Role::Member);
+        let routers = members
+            .iter()
+            .map(|(_, holder)| router_of(&self.shared.node, holder).with_timeout(self.term.interval()));
+        let asks: Vec<_> = routers.map(|router| router.ask_raw(REFRESH, Bytes::new())).collect();
+        let has_clients = !clients.is_empty();
+        async move { join_all(asks).await.iter().all(Result::is_ok) && !has_clients }
+    }
+
+    /// Waits until no other node sends requests here, and until the queued messages are delivered.
+    async fn say_farewell(&self) {
+        self.shared.outbox.close();
+        let view = self.shared.routes.read(|routes| routes.view().clone());
+        if view.nodes.is_empty() {
+            return;
+        }
+        let are_all_informed = self.ask_to_refresh(&view).await;
+        self.term.sleep(if are_all_informed { LINGER } else { LINGER + self.term.interval() }).await;
+        self.shared.outbox.flush(self.shared).await;
+    }
+}

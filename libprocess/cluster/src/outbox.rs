@@ -1,0 +1,136 @@
+//! The requests that a node has queued without waiting for their replies.
+//!
+//! Each key has one of them in flight. Otherwise one that must be sent again could be overtaken.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use libprocess::remote::AskError;
+use libprocess::{Future, Promise, WeakPid};
+
+use crate::ClusterPid;
+use crate::handle::{Message, has_left};
+use crate::shared::Shared;
+use crate::signal::Signal;
+
+const MESSAGES_MAX: usize = 1 << 16;
+const BYTES_MAX: usize = 64 << 20;
+
+#[derive(Default)]
+pub(crate) struct Outbox(Signal<State>);
+
+#[derive(Default)]
+struct State {
+    /// By kind and key. A queue exists while a task works on it.
+    queues: BTreeMap<(String, String), VecDeque<Item>>,
+    messages: usize,
+    bytes: usize,
+    /// The number of messages so far that have been handled or have failed.
+    finished: u64,
+    failures: u64,
+    is_closed: bool,
+}
+
+enum Item {
+    Message(ClusterPid, Message),
+    /// An ask that waits for the messages before it.
+    Barrier(Promise<()>),
+}
+
+impl Outbox {
+    pub(crate) fn push(&self, to: ClusterPid, message: Message) -> Result<(), AskError> {
+        let (id, shared) = (to.id(), to.shared().clone());
+        let is_first = self.0.update_quietly(|state| {
+            if state.is_closed {
+                return Err(has_left());
+            }
+            if state.messages >= MESSAGES_MAX || state.bytes >= BYTES_MAX {
+                return Err(AskError::Overloaded);
+            }
+            state.messages += 1;
+            state.bytes += message.payload.len();
+            let is_first = !state.queues.contains_key(&id);
+            state.queues.entry(id.clone()).or_default().push_back(Item::Message(to, message));
+            Ok(is_first)
+        })?;
+        if is_first {
+            // A graceful shutdown of the node waits for deferred replies before it stops any actor.
+            let (delivered, reply) = Promise::pair();
+            let guard = shared.guard.get().and_then(WeakPid::upgrade);
+            let awaited = guard.map(|guard| guard.ask_future(|_, _| reply));
+            shared.node.clone().run(async move {
+                let _awaited = awaited;
+                shared.outbox.deliver(id).await;
+                delivered.set(());
+            });
+        }
+        Ok(())
+    }
+
+    /// Returns a future that completes when the messages that are queued for a key have been handled, if there are any.
+    pub(crate) fn barrier(&self, to: &ClusterPid) -> Option<Future<()>> {
+        self.0.update_quietly(|state| {
+            if state.queues.is_empty() {
+                return None;
+            }
+            let queue = state.queues.get_mut(&to.id())?;
+            let (promise, reached) = Promise::pair();
+            queue.push_back(Item::Barrier(promise));
+            Some(reached)
+        })
+    }
+
+    async fn deliver(&self, id: (String, String)) {
+        while let Some(item) = self.next(&id) {
+            match item {
+                Item::Barrier(promise) => promise.set(()),
+                Item::Message(to, message) => {
+                    let outcome =
+                        to.deliver(&message).await.inspect_err(|error| to.log_failure(message.name, error));
+                    self.0.update(|state| {
+                        state.finished += 1;
+                        state.failures += u64::from(outcome.is_err());
+                        state.messages -= 1;
+                        state.bytes -= message.payload.len();
+                    });
+                }
+            }
+        }
+    }
+
+    fn next(&self, id: &(String, String)) -> Option<Item> {
+        self.0.update_quietly(|state| {
+            let item = state.queues.get_mut(id)?.pop_front();
+            if item.is_none() {
+                state.queues.remove(id);
+            }
+            item
+        })
+    }
+
+    /// Rejects further messages.
+    pub(crate) fn close(&self) {
+        self.0.update_quietly(|state| state.is_closed = true);
+    }
+
+    pub(crate) fn failures(&self) -> u64 {
+        self.0.read(|state| state.failures)
+    }
+
+    /// Returns the number of messages that are still queued, or have failed after the first `failures`.
+    pub(crate) fn undelivered_since(&self, failures: u64) -> u64 {
+        self.0.read(|state| state.failures - failures + state.messages as u64)
+    }
+
+    /// Waits for as many messages as are queued now, unless none finishes within the stop timeout.
+    pub(crate) async fn flush(&self, shared: &Shared) {
+        let (mut finished, queued) = self.0.read(|state| (state.finished, state.messages));
+        let target = finished + queued as u64;
+        while finished < target {
+            let progress = self.0.wait_for(|state| Some(state.finished).filter(|now| *now > finished));
+            match shared.node.clock().timeout(shared.settings.stop_timeout, progress).await {
+                Some(now) => finished = now,
+                None => return,
+            }
+        }
+    }
+}

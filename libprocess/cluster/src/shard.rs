@@ -1,0 +1,252 @@
+//! A shard on its owner: the admission of requests, and the handover.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::time::Duration;
+
+use libprocess::remote::{Admission, AskError, RawRequest};
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tracing::warn;
+
+use crate::envelope::Origin;
+use crate::kind::{Activations, Host};
+use crate::member::Term;
+use crate::placement::ShardId;
+use crate::shared::Shared;
+use crate::view::Holding;
+
+/// How long a handover waits for any request to finish before it admits the held ones. It doubles each time.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+/// The limit on the wait for requests that keep finishing, in stop timeouts.
+const STOP_TIMEOUTS_MAX: u32 = 4;
+
+/// A shard under one entry of the lease store.
+pub(crate) struct Shard {
+    id: ShardId,
+    pub(crate) revision: u64,
+    pub(crate) term: Arc<Term>,
+    activations: Arc<AtomicU64>,
+    state: Mutex<State>,
+    /// Notified when a request finishes during a handover.
+    progress: Notify,
+}
+
+struct State {
+    stage: Stage,
+    /// By kind, with whether that is a singleton.
+    hosts: BTreeMap<String, (Arc<dyn Host>, bool)>,
+    in_flight: usize,
+    /// The requests that wait for the outcome of a handover. The node limits their number.
+    held: Vec<Held>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    Serving,
+    /// A handover waits for the requests in flight, and admits only those on which a handover depends.
+    Draining,
+    Stopping,
+    Released,
+}
+
+struct Held {
+    host: Arc<dyn Host>,
+    key: String,
+    request: RawRequest,
+}
+
+/// Counts a request as in flight.
+pub(crate) struct Ticket(Arc<Shard>);
+
+impl Admission for Ticket {
+    fn check(&self) -> Result<(), AskError> {
+        if self.0.term.is_valid() { Ok(()) } else { Err(AskError::NoSuchProcess) }
+    }
+}
+
+impl Drop for Ticket {
+    fn drop(&mut self) {
+        let mut state = self.0.state.lock();
+        state.in_flight -= 1;
+        if state.stage == Stage::Draining {
+            state.close_if_drained();
+            drop(state);
+            self.0.progress.notify_one();
+        }
+    }
+}
+
+impl State {
+    fn close_if_drained(&mut self) {
+        if self.in_flight == 0 {
+            self.stage = Stage::Stopping;
+        }
+    }
+}
+
+impl Shard {
+    pub(crate) fn new(id: ShardId, revision: u64, term: &Arc<Term>) -> Arc<Self> {
+        let state = State { stage: Stage::Serving, hosts: BTreeMap::new(), in_flight: 0, held: Vec::new() };
+        let (term, activations) = (Arc::clone(term), Arc::default());
+        Arc::new(Self { id, revision, term, activations, state: Mutex::new(state), progress: Notify::new() })
+    }
+
+    pub(crate) fn holding(&self) -> Holding {
+        match self.state.lock().stage {
+            Stage::Serving => Holding::Serving,
+            Stage::Draining | Stage::Stopping => Holding::HandingOver,
+            Stage::Released => Holding::Released,
+        }
+    }
+
+    /// Returns whether the shard is being handed over, and one of its actors is calling.
+    pub(crate) fn awaits_caller(&self) -> bool {
+        let state = self.state.lock();
+        let hosts = state.hosts.values().filter(|_| state.stage == Stage::Draining);
+        let hosts: Vec<_> = hosts.map(|(host, _)| Arc::clone(host)).collect();
+        drop(state);
+        hosts.iter().any(|host| host.is_caller())
+    }
+
+    /// Returns the actors to which a key of a kind belongs.
+    pub(crate) fn host(
+        self: &Arc<Self>,
+        shared: &Arc<Shared>,
+        kind: &str,
+        key: &str,
+    ) -> Result<Arc<dyn Host>, AskError> {
+        let (host, is_singleton) = self.find_or_start_host(shared, kind)?;
+        if is_singleton && key != kind {
+            return Err(AskError::InvalidRequest(format!(
+                "'{kind}' is a singleton, whose only key is its name"
+            )));
+        }
+        Ok(host)
+    }
+
+    fn find_or_start_host(
+        self: &Arc<Self>,
+        shared: &Arc<Shared>,
+        kind: &str,
+    ) -> Result<(Arc<dyn Host>, bool), AskError> {
+        let mut state = self.state.lock();
+        if let Some(host) = state.hosts.get(kind) {
+            return Ok(host.clone());
+        }
+        if matches!(state.stage, Stage::Stopping | Stage::Released) {
+            return Err(AskError::NoSuchProcess);
+        }
+        let registered = shared.kinds.read().get(kind).cloned();
+        let address = shared.node.address();
+        let unknown =
+            || AskError::InvalidRequest(format!("the node at {address} has no actors of the kind '{kind}'"));
+        let activations = Activations {
+            shared: Arc::clone(shared),
+            shard: Arc::downgrade(self),
+            revision: self.revision,
+            count: Arc::clone(&self.activations),
+        };
+        let registered = registered.ok_or_else(unknown)?;
+        let host = (registered.host(activations), registered.is_singleton());
+        state.hosts.insert(kind.to_owned(), host.clone());
+        Ok(host)
+    }
+
+    pub(crate) fn accept(
+        self: Arc<Self>,
+        host: Arc<dyn Host>,
+        key: String,
+        origin: Origin,
+        request: RawRequest,
+    ) {
+        let mut state = self.state.lock();
+        match (state.stage, origin) {
+            (Stage::Serving, _) | (Stage::Draining, Origin::Handover) if self.term.is_valid() => {
+                state.in_flight += 1;
+                drop(state);
+                host.forward(key, request, Ticket(self));
+            }
+            (Stage::Draining, _) => state.held.push(Held { host, key, request }),
+            _ => {
+                drop(state);
+                request.reject(AskError::NoSuchProcess);
+            }
+        }
+    }
+
+    /// Stops admitting requests. [`Shard::hand_over`] must follow.
+    pub(crate) fn begin_handover(&self) {
+        let mut state = self.state.lock();
+        state.stage = Stage::Draining;
+        state.close_if_drained();
+    }
+
+    /// Lets the requests in flight finish, and stops the actors. Returns the cause if a stop has failed.
+    pub(crate) async fn hand_over(self: &Arc<Self>, shared: &Shared) -> Result<(), String> {
+        let timeout = shared.settings.stop_timeout.saturating_mul(STOP_TIMEOUTS_MAX);
+        if shared.node.clock().timeout(timeout, self.drain(shared)).await != Some(true) {
+            warn!(shard = self.id, "stopping the actors of a shard although requests are in flight");
+        }
+        let stops: Vec<_> = self.close(Stage::Stopping).iter().map(|host| host.shutdown()).collect();
+        let mut outcome = Ok(());
+        for stop in stops {
+            outcome = outcome.and(stop.await.map_err(|error| error.to_string()));
+        }
+        self.close(Stage::Released);
+        outcome
+    }
+
+    /// Returns whether all requests have finished. If none does, a handler may be waiting for a held one through an
+    /// actor of another shard, so these are admitted.
+    async fn drain(self: &Arc<Self>, shared: &Shared) -> bool {
+        let (mut patience, mut left) = (PATIENCE, shared.settings.stop_timeout);
+        while self.state.lock().stage == Stage::Draining {
+            if shared.node.clock().timeout(patience.min(left), self.progress.notified()).await.is_some() {
+                continue;
+            }
+            left = left.saturating_sub(patience);
+            if left.is_zero() {
+                return false;
+            }
+            self.admit_held();
+            patience = patience.saturating_mul(2);
+        }
+        true
+    }
+
+    fn admit_held(self: &Arc<Self>) {
+        let mut state = self.state.lock();
+        let held = if state.stage == Stage::Draining { std::mem::take(&mut state.held) } else { Vec::new() };
+        state.in_flight += held.len();
+        drop(state);
+        for Held { host, key, request } in held {
+            host.forward(key, request, Ticket(Arc::clone(self)));
+        }
+    }
+
+    /// Stops the actors without their stop hooks, because another node may own the shard soon.
+    pub(crate) fn terminate(&self) {
+        self.close(Stage::Released).iter().for_each(|host| host.terminate());
+    }
+
+    /// Sends the held requests back to their callers, which try the next owner, and returns the hosts.
+    fn close(&self, stage: Stage) -> Vec<Arc<dyn Host>> {
+        let mut state = self.state.lock();
+        let (hosts, held) = (
+            state.hosts.values().map(|(host, _)| Arc::clone(host)).collect(),
+            std::mem::take(&mut state.held),
+        );
+        if state.stage != Stage::Released {
+            state.stage = stage;
+        }
+        if stage == Stage::Released {
+            state.hosts.clear();
+        }
+        drop(state);
+        held.into_iter().for_each(|held| held.request.reject(AskError::NoSuchProcess));
+        hosts
+    }
+}

@@ -1,0 +1,161 @@
+//! The state that the handles, the router and the tasks of a node share.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
+
+use libprocess::remote::{AskError, RawRequest};
+use libprocess::{Node, WeakPid};
+use parking_lot::{Mutex, RwLock};
+use tokio::sync::Notify;
+
+use crate::Error;
+use crate::builder::Settings;
+use crate::envelope::{self, REFRESH, ROUTED};
+use crate::kind::Kind;
+use crate::member::Guard;
+use crate::outbox::Outbox;
+use crate::placement::{ShardId, shard_of};
+use crate::routes::Routes;
+use crate::shard::Shard;
+use crate::signal::Signal;
+use crate::store::LeaseStore;
+
+/// The id under which a node receives the requests of its cluster.
+pub(crate) const ROUTER_ID: &str = "__cluster__";
+
+pub(crate) struct Shared {
+    pub(crate) node: Node,
+    pub(crate) settings: Settings,
+    pub(crate) store: Arc<dyn LeaseStore>,
+    pub(crate) kinds: RwLock<BTreeMap<String, Arc<dyn Kind>>>,
+    pub(crate) phase: Signal<Phase>,
+    pub(crate) routes: Signal<Routes>,
+    /// The shards that this node serves or is giving up.
+    pub(crate) shards: RwLock<BTreeMap<ShardId, Arc<Shard>>>,
+    /// The number of them that are being handed over.
+    pub(crate) handovers: AtomicUsize,
+    pub(crate) outbox: Outbox,
+    pub(crate) guard: OnceLock<WeakPid<Guard>>,
+    /// Has the node list the store now.
+    pub(crate) refresh: Notify,
+    /// The other nodes that wait for that.
+    pub(crate) refresh_requests: Mutex<Vec<RawRequest>>,
+    /// Why a shard's actors have not stopped cleanly since the node began to leave.
+    pub(crate) unclean_stop: Mutex<Option<String>>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) enum Phase {
+    #[default]
+    New,
+    Joining,
+    /// The node has joined. It stays in this phase while it replaces a lost lease.
+    Joined,
+    Leaving,
+    /// The outcome of leaving, or the failure to join.
+    Ended(Result<(), Error>),
+}
+
+impl Phase {
+    /// Returns whether the node was joining.
+    pub(crate) fn finish_joining(&mut self) -> bool {
+        let was_joining = *self == Self::Joining;
+        if was_joining {
+            *self = Self::Joined;
+        }
+        was_joining
+    }
+
+    pub(crate) fn has_ended(&self) -> bool {
+        matches!(self, Self::Ended(_))
+    }
+}
+
+impl Shared {
+    pub(crate) fn route(self: &Arc<Self>, request: RawRequest) {
+        match &request.name()[..] {
+            name if name == ROUTED.as_bytes() => self.route_to_shard(request),
+            name if name == REFRESH.as_bytes() => {
+                let mut waiting = self.refresh_requests.lock();
+                let _canceled: Vec<_> = waiting.extract_if(.., |request| request.is_canceled()).collect();
+                waiting.push(request);
+                drop(waiting);
+                self.refresh.notify_one();
+            }
+            name => {
+                let name = String::from_utf8_lossy(name).into_owned();
+                request.reject(AskError::NoHandler(name));
+            }
+        }
+    }
+
+    fn route_to_shard(self: &Arc<Self>, request: RawRequest) {
+        let envelope = envelope::decode(request.payload().clone());
+        let texts = envelope
+            .as_ref()
+            .and_then(|it| Some((it, str::from_utf8(&it.kind).ok()?, str::from_utf8(&it.key).ok()?)));
+        let Some((envelope, kind, key)) = texts else {
+            return request
+                .reject(AskError::InvalidRequest("the cluster's envelope is malformed".to_owned()));
+        };
+        if let Err(error) = self.check_size(envelope.payload.len()) {
+            return request.reject(error);
+        }
+        let shard = self.shards.read().get(&shard_of(key, self.settings.shards)).cloned();
+        // The lease also tells this cluster from another one that has taken over the address.
+        let Some(shard) = shard.filter(|shard| shard.term.lease_id() == envelope.lease) else {
+            return request.reject(AskError::NoSuchProcess);
+        };
+        let request = request.with_content(envelope.name.clone(), envelope.payload.clone());
+        match shard.host(self, kind, key) {
+            Ok(host) => shard.accept(host, key.to_owned(), envelope.origin, request),
+            Err(error) => request.reject(error),
+        }
+    }
+
+    /// Returns whether the calling code is an actor for which a handover waits.
+    pub(crate) fn is_caller_awaited(&self) -> bool {
+        if self.handovers.load(Ordering::Relaxed) == 0 {
+            return false;
+        }
+        let shards: Vec<_> = self.shards.read().values().cloned().collect();
+        shards.iter().any(|shard| shard.awaits_caller())
+    }
+
+    pub(crate) fn check_size(&self, bytes: usize) -> Result<(), AskError> {
+        let limit = self.settings.request_bytes_max;
+        if bytes > limit {
+            return Err(AskError::InvalidRequest(format!(
+                "{bytes} bytes exceed the cluster's limit of {limit}; see max_request_bytes"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Stops all actors at once.
+    pub(crate) fn terminate_shards(&self) {
+        let shards = std::mem::take(&mut *self.shards.write());
+        shards.values().for_each(|shard| shard.terminate());
+    }
+
+    /// Only the first call has an effect.
+    pub(crate) fn end(&self, outcome: Result<(), Error>) {
+        if self.phase.read(Phase::has_ended) {
+            return;
+        }
+        self.node.remove_router(ROUTER_ID);
+        self.outbox.close();
+        self.terminate_shards();
+        let requests = std::mem::take(&mut *self.refresh_requests.lock());
+        requests.into_iter().for_each(|request| request.reject(AskError::ShuttingDown));
+        // The functions that create actors may hold handles.
+        let _kinds = std::mem::take(&mut *self.kinds.write());
+        self.routes.update(Routes::close);
+        self.phase.update(|phase| {
+            if !phase.has_ended() {
+                *phase = Phase::Ended(outcome);
+            }
+        });
+    }
+}

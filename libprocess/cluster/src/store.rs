@@ -1,0 +1,139 @@
+//! The engines that keep leases, and the trait for others.
+//!
+//! A store holds named entries. Each belongs to a lease and disappears with it. A node has one lease, with an entry
+//! for itself and one for each shard that it owns. It renews the lease and lists the entries four times per TTL, so
+//! the load on the store does not depend on the number of keys.
+
+#[cfg(feature = "etcd")]
+mod etcd;
+mod memory;
+mod simulated;
+mod table;
+#[cfg(feature = "zookeeper")]
+mod zookeeper;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+#[cfg(feature = "etcd")]
+pub use etcd::EtcdStore;
+use futures::future::BoxFuture;
+use libprocess::Node;
+pub use memory::MemoryStore;
+use serde::{Deserialize, Serialize};
+pub use simulated::SimulatedStore;
+#[cfg(feature = "zookeeper")]
+pub use zookeeper::ZooKeeperStore;
+
+/// The future of an operation on a store. The caller applies a timeout by dropping it.
+pub type StoreFuture<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
+
+/// An engine that grants leases. One value stands for the entries of one cluster.
+pub trait LeaseStore: Send + Sync + 'static {
+    /// Creates a lease for `node`, which expires unless it is renewed within about `ttl`.
+    fn grant<'a>(&'a self, node: &'a Node, ttl: Duration) -> StoreFuture<'a, Arc<dyn Lease>>;
+}
+
+/// A lease, and the operations of its holder. All must be linearizable. One that fails or is dropped may still take
+/// effect.
+pub trait Lease: Send + Sync + 'static {
+    /// Returns a number that no other lease has.
+    fn id(&self) -> u64;
+
+    /// Returns the time for which the store keeps the lease after it has received a renewal.
+    fn ttl(&self) -> Duration;
+
+    /// Restarts the TTL. Fails with [`StoreError::Expired`] if the lease is gone.
+    fn renew(&self) -> StoreFuture<'_, ()>;
+
+    /// Creates an entry of this lease. Does nothing if the name exists.
+    fn create<'a>(&'a self, name: &'a str, value: &'a str) -> StoreFuture<'a, ()>;
+
+    /// Removes an entry of this lease. Does nothing unless it exists with this revision.
+    fn remove<'a>(&'a self, name: &'a str, revision: u64) -> StoreFuture<'a, ()>;
+
+    /// Returns the entries of all leases. Each is current at some time during the call.
+    fn list(&self) -> StoreFuture<'_, Vec<Entry>>;
+
+    /// Ends the lease, if it still exists, and removes its entries.
+    fn revoke(&self) -> StoreFuture<'_, ()>;
+}
+
+/// An entry of a store.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Entry {
+    /// Its name, of lowercase letters, digits and `-`.
+    pub name: String,
+    /// Its value.
+    pub value: String,
+    /// The [id](Lease::id) of its lease.
+    pub lease: u64,
+    /// A number that is greater than that of every entry that was created before it.
+    pub revision: u64,
+}
+
+/// The failure of an operation on a store.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum StoreError {
+    /// The lease has expired or was revoked.
+    #[error("the lease has expired")]
+    Expired,
+    /// The store cannot be reached or has no quorum. A later attempt may succeed.
+    #[error("the lease store is unavailable: {0}")]
+    Unavailable(String),
+    /// The store refuses the request, for example for its credentials.
+    #[error("the lease store has rejected the request: {0}")]
+    Rejected(String),
+    /// The address of the store is invalid.
+    #[error("invalid address of the lease store: {0}")]
+    InvalidUrl(String),
+}
+
+impl<S: LeaseStore + ?Sized> LeaseStore for Arc<S> {
+    fn grant<'a>(&'a self, node: &'a Node, ttl: Duration) -> StoreFuture<'a, Arc<dyn Lease>> {
+        S::grant(self, node, ttl)
+    }
+}
+
+/// Returns the store at `etcd://HOST:PORT,…/PREFIX` or `zk://HOST:PORT,…/PATH`. The path keeps clusters apart. For
+/// credentials or TLS, use the store's own type.
+///
+/// # Errors
+///
+/// Fails if the URL has another form, or the engine's Cargo feature is off.
+pub fn from_url(url: &str) -> Result<Arc<dyn LeaseStore>, StoreError> {
+    let invalid = |reason: &str| StoreError::InvalidUrl(reason.to_owned());
+    let expected = || invalid("expected etcd://HOST:PORT/PREFIX or zk://HOST:PORT/PATH");
+    let (scheme, rest) = url.trim().split_once("://").ok_or_else(expected)?;
+    let (hosts, path) = rest.split_at(rest.find('/').ok_or_else(expected)?);
+    let hosts: Vec<_> = hosts.split(',').map(str::trim).collect();
+    check_location(&hosts, path)?;
+    match scheme.to_ascii_lowercase().as_str() {
+        #[cfg(feature = "etcd")]
+        "etcd" => Ok(Arc::new(EtcdStore::new(hosts.iter().map(|host| format!("http://{host}")), path)?)),
+        #[cfg(not(feature = "etcd"))]
+        "etcd" => Err(invalid("enable the Cargo feature 'etcd' of libprocess-cluster")),
+        #[cfg(feature = "zookeeper")]
+        "zk" => Ok(Arc::new(ZooKeeperStore::new(hosts, path)?)),
+        #[cfg(not(feature = "zookeeper"))]
+        "zk" => Err(invalid("enable the Cargo feature 'zookeeper' of libprocess-cluster")),
+        _ => Err(expected()),
+    }
+}
+
+fn check_location(servers: &[impl AsRef<str>], path: &str) -> Result<(), StoreError> {
+    let has_port = |server: &str| {
+        server.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
+    };
+    let reason = if servers.iter().any(|server| server.as_ref().contains('@')) {
+        "credentials do not belong in the address; use the store's method 'credentials'"
+    } else if servers.is_empty() || !servers.iter().all(|server| has_port(server.as_ref())) {
+        "each server needs a host and a port"
+    } else if path.trim_matches('/').is_empty() {
+        "a path must name the cluster, such as /bank"
+    } else {
+        return Ok(());
+    };
+    Err(StoreError::InvalidUrl(reason.to_owned()))
+}

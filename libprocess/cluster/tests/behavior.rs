@@ -1,0 +1,513 @@
+//! What a cluster promises, one case at a time, in simulations.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::{FutureExt, StreamExt};
+use libprocess::prelude::*;
+use libprocess::remote::{AskError, Json, Request};
+use libprocess_cluster::store::{SimulatedStore, StoreError};
+use libprocess_cluster::{Activation, Change, Cluster, ClusterBuilder, Error, FencingToken};
+use libprocess_test::{NodeId, Simulation, check};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+const TTL: Duration = Duration::from_secs(4);
+const LIMIT: Duration = Duration::from_secs(120);
+
+#[derive(Serialize, Deserialize)]
+enum Do {
+    Append(u32),
+    /// Appends to another key, and waits for that.
+    Relay(String, u32),
+    /// Like `Relay`, after this many milliseconds, and through a handle that does not come from the activation.
+    SlowRelay(u64, String),
+    /// Relays to the first key, which relays to the second.
+    Detour(String, String),
+    Sleep(Duration),
+    Hang,
+    Pad(String),
+}
+
+impl Request for Do {
+    const NAME: &'static str = "test.Do";
+    type Reply = Vec<u32>;
+    type Codec = Json;
+}
+
+#[derive(Serialize, Deserialize)]
+struct Unknown;
+
+impl Request for Unknown {
+    const NAME: &'static str = "test.Unknown";
+    type Reply = ();
+    type Codec = Json;
+}
+
+#[derive(Default)]
+struct Records {
+    /// What stop hooks have saved.
+    saved: BTreeMap<String, Vec<u32>>,
+    running: BTreeMap<String, SocketAddr>,
+    tokens: BTreeMap<String, FencingToken>,
+    hanging: usize,
+}
+
+/// Saves only when it stops, and fails if its key has another actor.
+struct List {
+    activation: Activation,
+    cluster: Cluster,
+    records: Arc<Mutex<Records>>,
+    items: Vec<u32>,
+}
+
+struct Hanging(Arc<Mutex<Records>>);
+
+impl Drop for Hanging {
+    fn drop(&mut self) {
+        self.0.lock().hanging -= 1;
+    }
+}
+
+impl List {
+    async fn handle(&mut self, cx: &mut Context<Self>, request: Do) -> Vec<u32> {
+        match request {
+            Do::Append(item) => self.items.push(item),
+            Do::Relay(key, item) => {
+                cx.node().clock().sleep(Duration::from_millis(20)).await.unwrap();
+                return self.activation.keys("lists").get(key).ask(&Do::Append(item)).await.unwrap();
+            }
+            Do::SlowRelay(millis, key) => {
+                cx.node().clock().sleep(Duration::from_millis(millis)).await.unwrap();
+                self.cluster.keys("lists").get(key).ask(&Do::Append(0)).await.unwrap();
+                self.items.push(0);
+            }
+            Do::Detour(first, second) => {
+                return self
+                    .activation
+                    .keys("lists")
+                    .get(first)
+                    .ask(&Do::SlowRelay(500, second))
+                    .await
+                    .unwrap();
+            }
+            Do::Sleep(time) => cx.node().clock().sleep(time).await.unwrap(),
+            Do::Hang => {
+                self.records.lock().hanging += 1;
+                let _hanging = Hanging(Arc::clone(&self.records));
+                std::future::pending::<()>().await;
+            }
+            Do::Pad(_) => {}
+        }
+        self.items.clone()
+    }
+}
+
+impl Process for List {
+    fn initialize(&mut self, cx: &mut Context<Self>) {
+        cx.install_request_async(Self::handle);
+        let (mut records, key) = (self.records.lock(), self.activation.key().to_owned());
+        assert_eq!(records.running.insert(key.clone(), cx.node().address()), None, "{key} has two actors");
+        assert!(records.tokens.insert(key.clone(), self.activation.token()) < Some(self.activation.token()));
+        self.items = records.saved.get(&key).cloned().unwrap_or_default();
+    }
+
+    async fn on_stop(&mut self, cx: &mut Context<Self>) -> Result<(), Failure> {
+        cx.node().clock().sleep(Duration::from_millis(100)).await?;
+        self.records.lock().saved.insert(self.activation.key().to_owned(), self.items.clone());
+        Ok(())
+    }
+
+    fn finalize(&mut self, _cx: &mut Context<Self>) {
+        self.records.lock().running.remove(self.activation.key());
+    }
+}
+
+struct Fixture<'a> {
+    sim: &'a mut Simulation,
+    store: SimulatedStore,
+    store_node: NodeId,
+    records: Arc<Mutex<Records>>,
+}
+
+impl<'a> Fixture<'a> {
+    fn new(sim: &'a mut Simulation) -> Self {
+        let store = SimulatedStore::new();
+        let served = store.clone();
+        let store_node = sim.node("store", move |boot| served.serve(&boot.node));
+        Self { sim, store, store_node, records: Arc::default() }
+    }
+
+    fn builder(&self) -> ClusterBuilder {
+        Cluster::builder().store(self.store.clone()).shards(16).lease_ttl(TTL)
+    }
+
+    fn prepare(&mut self, builder: ClusterBuilder) -> (NodeId, Cluster) {
+        let id = self.sim.node("node", |_| ());
+        (id, builder.spawn(self.sim.get(id).unwrap()).unwrap())
+    }
+
+    fn member(&mut self) -> (NodeId, Cluster) {
+        self.member_with(self.builder())
+    }
+
+    fn member_with(&mut self, builder: ClusterBuilder) -> (NodeId, Cluster) {
+        let (id, cluster) = self.prepare(builder);
+        let records = Arc::clone(&self.records);
+        let own = cluster.clone();
+        let create = move |activation| List {
+            activation,
+            cluster: own.clone(),
+            records: Arc::clone(&records),
+            items: Vec::new(),
+        };
+        cluster.keyed("lists", LIMIT, create.clone()).unwrap();
+        cluster.singleton("leader", create).unwrap();
+        self.wait(cluster.join()).unwrap();
+        (id, cluster)
+    }
+
+    fn client(&mut self) -> (NodeId, Cluster) {
+        let (id, cluster) = self.prepare(self.builder().client_only());
+        self.wait(cluster.join()).unwrap();
+        (id, cluster)
+    }
+
+    fn members<const N: usize>(&mut self) -> [(NodeId, Cluster); N] {
+        let members = [(); N].map(|()| self.member());
+        self.sim.run_for(TTL);
+        members
+    }
+
+    fn wait<T>(&mut self, future: impl Future<Output = T>) -> T {
+        self.sim.wait(LIMIT, future).expect("timed out")
+    }
+
+    fn crash(&mut self, id: NodeId) {
+        self.sim.crash(id);
+        let address = self.sim.address(id);
+        self.records.lock().running.retain(|_, node| *node != address);
+    }
+
+    fn key_on(&self, cluster: &Cluster, id: NodeId) -> String {
+        keys(1000).find(|key| cluster.owner(key) == Some(self.sim.address(id))).unwrap()
+    }
+}
+
+fn keys(count: u32) -> impl Iterator<Item = String> {
+    (0..count).map(|number| format!("key-{number}"))
+}
+
+#[test]
+fn rolling_restart_fails_no_request_and_keeps_the_order_of_tells() {
+    check(0..8, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let members = fixture.members::<3>();
+        let (client_id, client) = fixture.client();
+        let node = fixture.sim.get(client_id).unwrap().clone();
+        let append = |key: String| {
+            let (list, clock) = (client.keys("lists").get(&key), node.clock().clone());
+            let relay = client.keys("lists").get(format!("relay-{key}"));
+            node.run(async move {
+                for item in (0..240).step_by(4) {
+                    assert!(list.tell(&Do::Append(item)) && list.tell(&Do::Append(item + 1)));
+                    assert_eq!(list.ask(&Do::Append(item + 2)).await, Ok(Vec::from_iter(0..=item + 2)));
+                    assert_eq!(
+                        relay.ask(&Do::Relay(key.clone(), item + 3)).await,
+                        Ok(Vec::from_iter(0..=item + 3))
+                    );
+                    clock.sleep(Duration::from_millis(50)).await.unwrap();
+                }
+            })
+        };
+        let writers: Vec<_> = keys(6).map(append).collect();
+        for (id, cluster) in members {
+            let began = fixture.sim.elapsed();
+            fixture.wait(cluster.leave()).unwrap();
+            assert!(fixture.sim.elapsed() - began < TTL);
+            fixture.sim.crash(id);
+            fixture.member();
+        }
+        assert!(writers.iter().all(libprocess::Future::is_pending), "the load has ended too early");
+        writers.into_iter().for_each(|writer| fixture.wait(writer).unwrap());
+    });
+}
+
+#[test]
+fn busy_actor_that_asks_its_own_shard_is_handed_over_whole() {
+    for (callers, millis) in [(60, 20), (8, 300), (3, 1500)] {
+        let mut sim = Simulation::new(callers);
+        let mut fixture = Fixture::new(&mut sim);
+        let (_, leaving) = fixture.member_with(fixture.builder().shards(1));
+        let (id, client) = fixture.prepare(fixture.builder().shards(1).client_only());
+        fixture.wait(client.join()).unwrap();
+        let call = |_| {
+            let cart = client.keys("lists").get("cart");
+            fixture.sim.get(id).unwrap().run(async move {
+                for _ in 0..8 {
+                    cart.ask(&Do::SlowRelay(millis, "stock".into())).await.unwrap();
+                }
+            })
+        };
+        let calls: Vec<_> = (0..callers).map(call).collect();
+        fixture.sim.run_for(TTL / 2);
+        fixture.sim.wait(3 * TTL, leaving.leave()).unwrap().unwrap();
+        fixture.member_with(fixture.builder().shards(1));
+        calls.into_iter().for_each(|call| fixture.wait(call).unwrap());
+        let items = fixture.wait(client.keys("lists").get("cart").ask(&Do::Pad(String::new()))).unwrap();
+        assert_eq!(items.len() as u64, 8 * callers);
+    }
+}
+
+#[test]
+fn handover_admits_a_request_that_returns_through_another_node() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(leaving_id, leaving), (staying_id, staying)] = fixture.members();
+    let first = fixture.key_on(&staying, leaving_id);
+    let middle = fixture.key_on(&staying, staying_id);
+    // With this many keys, some are in the shard of the first one.
+    let lasts = keys(32).filter(|key| *key != first && staying.owner(key) == staying.owner(&first));
+    let detours = lasts.map(|last| staying.keys("lists").get(&first).ask(&Do::Detour(middle.clone(), last)));
+    let mut asking = Box::pin(futures::future::join_all(detours));
+    assert!(fixture.sim.wait(Duration::from_millis(100), &mut asking).is_none());
+    fixture.wait(leaving.leave()).unwrap();
+    assert!(fixture.wait(asking).iter().all(Result::is_ok));
+}
+
+#[test]
+fn tell_outlasts_a_slow_handler_and_its_loss_fails_the_leave() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(owner, _)] = fixture.members();
+    let (id, client) = fixture.client();
+    let list = client.keys("lists").get("key");
+    assert!(list.tell(&Do::Sleep(LIMIT / 2)) && list.tell(&Do::Append(1)));
+    assert_eq!(fixture.wait(list.ask_timeout(LIMIT, &Do::Append(2))), Ok(vec![1, 2]));
+    fixture.sim.partition(id, owner);
+    assert!(list.tell(&Do::Append(3)));
+    assert!(
+        matches!(fixture.wait(client.leave()), Err(Error::UncleanLeave(cause)) if cause.contains("1 queued tells"))
+    );
+}
+
+#[test]
+fn leave_during_an_outage_of_the_store_still_runs_the_stop_hooks() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(_, cluster)] = fixture.members();
+    fixture.wait(cluster.keys("lists").get("key").ask(&Do::Append(1))).unwrap();
+    fixture.sim.crash(fixture.store_node);
+    assert!(matches!(fixture.wait(cluster.leave()), Err(Error::UncleanLeave(_))));
+    assert_eq!(fixture.records.lock().saved["key"], [1]);
+}
+
+#[test]
+fn graceful_shutdown_handles_the_tells_to_its_own_keys() {
+    check(0..8, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let [(id, cluster)] = fixture.members();
+        let key = fixture.key_on(&cluster, id);
+        (0..100).for_each(|item| cluster.keys("lists").get(&key).try_tell(&Do::Append(item)).unwrap());
+        let node = fixture.sim.get(id).unwrap().clone();
+        assert_ne!(fixture.sim.wait(TTL, node.run(node.shutdown_gracefully(LIMIT))).unwrap(), Ok(false));
+        assert_eq!(fixture.records.lock().saved[&key], Vec::from_iter(0..100));
+    });
+}
+
+#[test]
+fn graceful_shutdown_of_a_node_hands_its_state_over() {
+    check(0..8, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let [(leaving, _), (_, staying)] = fixture.members();
+        let list = staying.keys("lists").get(fixture.key_on(&staying, leaving));
+        fixture.wait(list.ask(&Do::Append(1))).unwrap();
+        let node = fixture.sim.get(leaving).unwrap().clone();
+        let stopped = node.run(node.shutdown_gracefully(LIMIT));
+        assert_eq!(fixture.wait(list.ask_timeout(TTL / 2, &Do::Append(2))).map(|items| items.len()), Ok(2));
+        assert_ne!(fixture.wait(stopped), Ok(false));
+    });
+}
+
+#[test]
+fn last_member_handles_its_queued_messages_before_it_leaves() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let (_, cluster) = fixture.member();
+    let list = cluster.keys("lists").get("key");
+    (0..50).for_each(|item| list.try_tell(&Do::Append(item)).unwrap());
+    fixture.wait(cluster.leave()).unwrap();
+    assert_eq!(fixture.records.lock().saved["key"], Vec::from_iter(0..50));
+    assert!(matches!(fixture.wait(list.ask(&Do::Hang)), Err(AskError::NotSent(_))));
+    assert!(!list.tell(&Do::Hang));
+}
+
+#[test]
+fn after_a_crash_the_caller_learns_what_may_have_run_and_the_rest_waits_for_a_new_owner() {
+    check(0..8, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let [(crashing, _), (_, cluster)] = fixture.members();
+        let list = cluster.keys("lists").get(fixture.key_on(&cluster, crashing));
+        let mut running = Box::pin(list.ask(&Do::Hang));
+        assert!(fixture.sim.wait(TTL, &mut running).is_none());
+        fixture.crash(crashing);
+        assert_eq!(fixture.wait(running), Err(AskError::ConnectionLost));
+        let early = fixture.wait(list.ask_timeout(TTL / 4, &Do::Append(1))).unwrap_err();
+        assert!(!early.handler_may_have_run() || early == AskError::Timeout, "{early}");
+        assert_eq!(fixture.wait(list.ask_timeout(TTL, &Do::Append(2))), Ok(vec![2]));
+    });
+}
+
+#[test]
+fn node_that_cannot_renew_stops_serving_before_another_starts() {
+    check(0..8, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let [(cut_off, own), (_, other)] = fixture.members();
+        let key = fixture.key_on(&other, cut_off);
+        let ask = |cluster: &Cluster| cluster.keys("lists").get(&key).ask_timeout(2 * TTL, &Do::Append(0));
+        fixture.wait(ask(&own)).unwrap();
+        fixture.sim.partition(cut_off, fixture.store_node);
+        fixture.sim.run_for(TTL * 3 / 4);
+        assert!(!fixture.records.lock().running.contains_key(&key));
+        assert_eq!(other.owner(&key), Some(fixture.sim.address(cut_off)));
+        fixture.wait(ask(&other)).unwrap();
+        assert!(fixture.wait(ask(&own)).is_err());
+
+        fixture.sim.heal();
+        fixture.sim.run_for(3 * TTL);
+        assert_eq!((own.members().len(), own.owner(&key)), (2, Some(fixture.sim.address(cut_off))));
+    });
+}
+
+#[test]
+fn ask_to_a_paused_owner_ends_soon_after_its_lease() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(paused, _), (_, cluster)] = fixture.members();
+    let list = cluster.keys("lists").get(fixture.key_on(&cluster, paused));
+    fixture.records.lock().running.clear();
+    fixture.sim.pause(paused);
+    assert_eq!(fixture.sim.wait(2 * TTL, list.ask(&Do::Append(1))), Some(Err(AskError::ConnectionLost)));
+    assert_eq!(fixture.wait(list.ask(&Do::Append(2))), Ok(vec![2]));
+    fixture.sim.resume(paused);
+    fixture.sim.run_for(TTL);
+    assert_eq!(fixture.wait(list.ask(&Do::Append(3))), Ok(vec![2, 3]));
+}
+
+#[test]
+fn deadline_and_cancellation_reach_the_owner() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(owner, _), (_, cluster)] = fixture.members();
+    let list = cluster.keys("lists").get(fixture.key_on(&cluster, owner));
+    assert_eq!(fixture.wait(list.ask_timeout(TTL, &Do::Hang)), Err(AskError::Timeout));
+    let mut asking = Box::pin(list.ask(&Do::Hang));
+    fixture.sim.wait(TTL, &mut asking);
+    assert_eq!(fixture.records.lock().hanging, 1);
+    drop(asking);
+    fixture.sim.run_for(TTL / 4);
+    assert_eq!(fixture.records.lock().hanging, 0);
+}
+
+#[test]
+fn membership_and_the_singleton_follow_joins_leaves_and_crashes() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let (_, client) = fixture.client();
+    let mut changes = client.changes();
+    let members = fixture.members::<3>();
+    let joined: Vec<_> = std::iter::from_fn(|| changes.next().now_or_never()?).collect();
+    assert_eq!(joined, Vec::from_iter(client.members().into_iter().map(Change::Joined)));
+    assert_eq!(joined.len(), 3);
+    for is_planned in [true, false] {
+        let leader = fixture.records.lock().running["leader"];
+        assert_eq!(client.owner("leader"), Some(leader));
+        let (id, cluster) = members.iter().find(|(id, _)| fixture.sim.address(*id) == leader).unwrap();
+        if is_planned {
+            fixture.wait(cluster.leave()).unwrap()
+        } else {
+            fixture.crash(*id)
+        }
+        assert!(
+            matches!(fixture.wait(changes.next()), Some(Change::Left(member)) if member.address == leader)
+        );
+        fixture.sim.run_for(TTL / 2);
+        assert_ne!(fixture.records.lock().running["leader"], leader);
+    }
+    fixture.wait(client.leave()).unwrap();
+    assert_eq!(fixture.wait(changes.next()), None);
+}
+
+#[test]
+fn join_moves_keys_only_to_the_new_member() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(_, cluster), ..] = fixture.members::<3>();
+    keys(200).for_each(|key| drop(fixture.wait(cluster.keys("lists").get(key).ask(&Do::Append(0)))));
+    let before = fixture.records.lock().running.clone();
+    let [(new, _)] = fixture.members();
+    let after = fixture.records.lock().running.clone();
+    let moved: Vec<_> = before.keys().filter(|key| after.get(*key) != before.get(*key)).collect();
+    assert!((10..100).contains(&moved.len()), "{}", moved.len());
+    assert!(moved.iter().all(|key| cluster.owner(key) == Some(fixture.sim.address(new))));
+}
+
+#[test]
+fn load_on_the_store_does_not_depend_on_the_number_of_keys() {
+    let operations = [1, 2000].map(|count| {
+        let mut sim = Simulation::new(0);
+        let mut fixture = Fixture::new(&mut sim);
+        let [(_, cluster), ..] = fixture.members::<3>();
+        let (before, began) = (fixture.store.operations(), fixture.sim.elapsed());
+        let asks = keys(count).map(|key| cluster.keys("lists").get(key).ask(&Do::Append(0)));
+        assert!(fixture.wait(futures::future::join_all(asks)).iter().all(Result::is_ok));
+        let left = 10 * TTL - (fixture.sim.elapsed() - began);
+        fixture.sim.run_for(left);
+        fixture.store.operations() - before
+    });
+    assert!(operations[0] < 250 && operations[0].abs_diff(operations[1]) <= 3, "{operations:?}");
+}
+
+#[test]
+fn bad_requests_and_settings_get_clear_errors() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(_, cluster)] = fixture.members();
+    let list = cluster.keys("lists").get("key");
+    assert_eq!(fixture.wait(list.ask(&Unknown)), Err(AskError::NoHandler("test.Unknown".into())));
+    let (_, generous) = fixture.prepare(fixture.builder().client_only().max_request_bytes(usize::MAX));
+    fixture.wait(generous.join()).unwrap();
+    let large = Do::Pad("x".repeat(1 << 20));
+    for (pid, request, expected) in [
+        (list.clone(), &large, "exceed the cluster's limit of 1048576"),
+        (generous.keys("lists").get("key"), &large, "exceed the cluster's limit of 1048576"),
+        (cluster.keys("lists").get("k".repeat(1025)), &Do::Hang, "at most 1024 bytes"),
+        (cluster.keys("leader").get("other"), &Do::Hang, "is a singleton"),
+        (cluster.keys("lsts").get("key"), &Do::Hang, "no actors of the kind 'lsts'"),
+    ] {
+        let error = fixture.wait(pid.ask(request)).unwrap_err();
+        assert!(!error.handler_may_have_run() && error.to_string().contains(expected), "{error}");
+    }
+    let refused =
+        (0..100_000).find_map(|item| list.try_tell(&Do::Append(item)).err().map(|error| (item, error)));
+    assert_eq!(refused, Some((65_536, AskError::Overloaded)));
+}
+
+#[test]
+fn node_that_cannot_join_says_why() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(id, cluster)] = fixture.members();
+    let (_, other) = fixture.prepare(fixture.builder().shards(17));
+    let expected = Error::ShardCountMismatch { own: 17, other: 16, other_node: fixture.sim.address(id) };
+    assert_eq!(fixture.wait(other.join()), Err(expected));
+    assert_eq!(fixture.wait(cluster.join()), Err(Error::AlreadyJoined));
+    let node = fixture.sim.get(id).unwrap();
+    assert!(matches!(Cluster::builder().spawn(node), Err(Error::Spawn(_))));
+    assert!(matches!(Cluster::builder().shards(0).spawn(node), Err(Error::InvalidSetting(_))));
+    fixture.sim.crash(fixture.store_node);
+    let (_, late) = fixture.prepare(fixture.builder());
+    assert!(matches!(fixture.wait(late.join()), Err(Error::Store(StoreError::Unavailable(_)))));
+}
