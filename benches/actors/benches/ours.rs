@@ -35,7 +35,7 @@ impl<const ON_CALLER_THREAD: bool> Library for Adapter<ON_CALLER_THREAD> {
 
     fn start(runtime: &Handle) -> Self {
         let builder = if ON_CALLER_THREAD { Node::builder().run_on_caller_thread() } else { Node::builder() };
-        let node = runtime.block_on(builder.start());
+        let node = runtime.block_on(builder.duplex().start());
         Self(node.expect("failed to start a node on loopback"))
     }
 
@@ -49,7 +49,7 @@ impl<const ON_CALLER_THREAD: bool> Library for Adapter<ON_CALLER_THREAD> {
 
     async fn remote_asks(actor: Pid<Player>, count: u64) -> Sample {
         actor.tell(|_player, cx| cx.install_request(|player, _cx, Bump| player.0.bump()));
-        let node = Node::builder().start().await.expect("failed to start a node on loopback");
+        let node = Node::builder().duplex().start().await.expect("failed to start a node on loopback");
         let remote = RemotePid::new(&node, actor.upid().clone());
         let watch = Stopwatch::start();
         for expected in 1..=count {
