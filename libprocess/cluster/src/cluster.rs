@@ -39,7 +39,7 @@ impl Cluster {
             phase: Default::default(),
             routes: Default::default(),
             shards: Default::default(),
-            handovers: Default::default(),
+            awaited: Default::default(),
             outbox: Default::default(),
             guard: Default::default(),
             refresh: Default::default(),

@@ -3,7 +3,7 @@
 //! | Bytes | Field |
 //! |---|---|
 //! | 8 | the lease under which the caller believes that the receiver owns the shard |
-//! | 1 | 1 if a handover waits for the sender, otherwise 0 |
+//! | 1 | the [`Urgency`]: 0, 1 or 2 |
 //! | 3 × (2 + length) | the kind, the key and the name of the request, each after its length |
 //! | the rest | the encoded request |
 
@@ -17,18 +17,21 @@ pub(crate) const REFRESH: &str = "libprocess.cluster.Refresh";
 /// The limit on the length of a kind, a key and the name of a request.
 pub(crate) const NAME_BYTES_MAX: usize = 1024;
 
-/// Who has sent a request.
+/// What a shard that is being handed over does with a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Origin {
-    Ordinary,
-    /// An actor whose shard is being handed over. Other handovers must not hold back its requests.
-    Handover,
+pub(crate) enum Urgency {
+    /// It holds the request, in case a handler turns out to wait for it.
+    Ordinary = 0,
+    /// It admits the request, because a handover waits for the sender, directly or through other actors.
+    Awaited = 1,
+    /// It sends the request back, because nothing waits for it.
+    Deferrable = 2,
 }
 
 #[derive(Debug, PartialEq)]
 pub(crate) struct Envelope {
     pub(crate) lease: u64,
-    pub(crate) origin: Origin,
+    pub(crate) urgency: Urgency,
     pub(crate) kind: Bytes,
     pub(crate) key: Bytes,
     pub(crate) name: Bytes,
@@ -36,11 +39,11 @@ pub(crate) struct Envelope {
 }
 
 /// The texts must have at most [`NAME_BYTES_MAX`] bytes.
-pub(crate) fn encode(lease: u64, origin: Origin, texts: [&str; 3], payload: &[u8]) -> Bytes {
+pub(crate) fn encode(lease: u64, urgency: Urgency, texts: [&str; 3], payload: &[u8]) -> Bytes {
     let mut bytes =
         Vec::with_capacity(15 + texts.iter().map(|text| text.len()).sum::<usize>() + payload.len());
     bytes.put_u64(lease);
-    bytes.put_u8(u8::from(origin == Origin::Handover));
+    bytes.put_u8(urgency as u8);
     for text in texts {
         bytes.put_u16(text.len() as u16);
         bytes.put_slice(text.as_bytes());
@@ -51,13 +54,17 @@ pub(crate) fn encode(lease: u64, origin: Origin, texts: [&str; 3], payload: &[u8
 
 pub(crate) fn decode(mut bytes: Bytes) -> Option<Envelope> {
     let lease = bytes.try_get_u64().ok()?;
-    let origin = if bytes.try_get_u8().ok()? & 1 == 1 { Origin::Handover } else { Origin::Ordinary };
+    let urgency = match bytes.try_get_u8().ok()? {
+        1 => Urgency::Awaited,
+        2 => Urgency::Deferrable,
+        _ => Urgency::Ordinary,
+    };
     let mut text = || {
         let length = usize::from(bytes.try_get_u16().ok()?);
         (length <= bytes.len().min(NAME_BYTES_MAX)).then(|| bytes.split_to(length))
     };
     let (kind, key, name) = (text()?, text()?, text()?);
-    Some(Envelope { lease, origin, kind, key, name, payload: bytes })
+    Some(Envelope { lease, urgency, kind, key, name, payload: bytes })
 }
 
 #[cfg(test)]
@@ -66,13 +73,13 @@ mod tests {
 
     #[test]
     fn envelope_has_the_documented_layout_and_truncation_is_rejected() {
-        let bytes = encode(7, Origin::Handover, ["a", "", "cd"], b"e");
+        let bytes = encode(7, Urgency::Awaited, ["a", "", "cd"], b"e");
         assert_eq!(bytes, b"\0\0\0\0\0\0\0\x07\x01\0\x01a\0\0\0\x02cde"[..]);
         assert!((0..bytes.len() - 1).all(|length| decode(bytes.slice(..length)).is_none()));
         let [kind, key, name, payload] = ["a", "", "cd", "e"].map(Bytes::from);
         assert_eq!(
             decode(bytes),
-            Some(Envelope { lease: 7, origin: Origin::Handover, kind, key, name, payload })
+            Some(Envelope { lease: 7, urgency: Urgency::Awaited, kind, key, name, payload })
         );
     }
 }

@@ -11,12 +11,11 @@ use futures::future::{BoxFuture, Either, select};
 use libprocess::remote::{AskError, Codec, Request};
 use tracing::warn;
 
-use crate::envelope::{self, NAME_BYTES_MAX, Origin, ROUTED};
+use crate::envelope::{self, NAME_BYTES_MAX, ROUTED, Urgency};
 use crate::placement::shard_of;
 use crate::routes::Route;
 use crate::shard::Shard;
 use crate::shared::Shared;
-use crate::view::Holding;
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -59,7 +58,7 @@ pub(crate) struct Message {
 enum Mode {
     Ask,
     /// Nobody could repeat a tell, so it also waits for an owner that is overloaded.
-    Tell(Origin),
+    Tell,
 }
 
 impl Keys {
@@ -151,13 +150,13 @@ impl ClusterPid {
     pub fn try_tell<Q: Request>(&self, request: &Q) -> Result<(), AskError> {
         let message = self.message(Q::NAME, <Q::Codec as Codec<Q>>::encode(request))?;
         let to = Self { timeout: TELL_TIMEOUT, runs_to_completion: true, ..self.clone() };
-        self.shared().outbox.push(to, Message { mode: Mode::Tell(self.origin()), ..message })
+        self.shared().outbox.push(to, Message { mode: Mode::Tell, ..message })
     }
 
-    fn origin(&self) -> Origin {
-        let is_leaving =
-            self.keys.0.sender.upgrade().is_some_and(|shard| shard.holding() == Holding::HandingOver);
-        if is_leaving || self.shared().is_caller_awaited() { Origin::Handover } else { Origin::Ordinary }
+    /// Returns the urgency of an ask by the calling code.
+    pub(crate) fn urgency(&self) -> Urgency {
+        let is_awaited = self.keys.0.sender.upgrade().is_some_and(|shard| shard.is_awaited());
+        if is_awaited || self.shared().is_caller_awaited() { Urgency::Awaited } else { Urgency::Ordinary }
     }
 
     pub(crate) fn shared(&self) -> &Arc<Shared> {
@@ -246,10 +245,12 @@ impl ClusterPid {
 
     async fn attempt(&self, owner: &Route, message: &Message, timeout: Duration) -> Result<Bytes, AskError> {
         let kind = &self.keys.0.kind;
-        let origin =
-            if message.mode == Mode::Tell(Origin::Handover) { Origin::Handover } else { self.origin() };
+        let urgency = match message.mode {
+            Mode::Ask => self.urgency(),
+            Mode::Tell => self.shared().outbox.urgency(self),
+        };
         let envelope =
-            envelope::encode(owner.lease, origin, [kind, &self.key, message.name], &message.payload);
+            envelope::encode(owner.lease, urgency, [kind, &self.key, message.name], &message.payload);
         let router = owner.router.with_timeout(timeout);
         let router = if self.runs_to_completion { router.run_to_completion() } else { router };
         match select(router.ask_raw(ROUTED, envelope), pin!(owner.is_lost.wait_until(|is_lost| *is_lost)))

@@ -8,6 +8,7 @@ use libprocess::remote::AskError;
 use libprocess::{Future, Promise, WeakPid};
 
 use crate::ClusterPid;
+use crate::envelope::Urgency;
 use crate::handle::{Message, has_left};
 use crate::shared::Shared;
 use crate::signal::Signal;
@@ -21,13 +22,20 @@ pub(crate) struct Outbox(Signal<State>);
 #[derive(Default)]
 struct State {
     /// By kind and key. A queue exists while a task works on it.
-    queues: BTreeMap<(String, String), VecDeque<Item>>,
+    queues: BTreeMap<(String, String), Queue>,
     messages: usize,
     bytes: usize,
     /// The number of messages so far that have been handled or have failed.
     finished: u64,
     failures: u64,
     is_closed: bool,
+}
+
+#[derive(Default)]
+struct Queue {
+    items: VecDeque<Item>,
+    /// The urgency of each barrier among them.
+    barriers: VecDeque<Urgency>,
 }
 
 enum Item {
@@ -49,7 +57,7 @@ impl Outbox {
             state.messages += 1;
             state.bytes += message.payload.len();
             let is_first = !state.queues.contains_key(&id);
-            state.queues.entry(id.clone()).or_default().push_back(Item::Message(to, message));
+            state.queues.entry(id.clone()).or_default().items.push_back(Item::Message(to, message));
             Ok(is_first)
         })?;
         if is_first {
@@ -68,14 +76,25 @@ impl Outbox {
 
     /// Returns a future that completes when the messages that are queued for a key have been handled, if there are any.
     pub(crate) fn barrier(&self, to: &ClusterPid) -> Option<Future<()>> {
+        if self.0.read(|state| state.queues.is_empty()) {
+            return None;
+        }
+        let urgency = to.urgency();
         self.0.update_quietly(|state| {
-            if state.queues.is_empty() {
-                return None;
-            }
             let queue = state.queues.get_mut(&to.id())?;
             let (promise, reached) = Promise::pair();
-            queue.push_back(Item::Barrier(promise));
+            queue.items.push_back(Item::Barrier(promise));
+            queue.barriers.push_back(urgency);
             Some(reached)
+        })
+    }
+
+    /// A queued message is as urgent as the asks behind it.
+    pub(crate) fn urgency(&self, to: &ClusterPid) -> Urgency {
+        self.0.read(|state| match state.queues.get(&to.id()).map(|queue| &queue.barriers) {
+            Some(barriers) if barriers.contains(&Urgency::Awaited) => Urgency::Awaited,
+            Some(barriers) if !barriers.is_empty() => Urgency::Ordinary,
+            _ => Urgency::Deferrable,
         })
     }
 
@@ -99,9 +118,12 @@ impl Outbox {
 
     fn next(&self, id: &(String, String)) -> Option<Item> {
         self.0.update_quietly(|state| {
-            let item = state.queues.get_mut(id)?.pop_front();
-            if item.is_none() {
-                state.queues.remove(id);
+            let queue = state.queues.get_mut(id)?;
+            let item = queue.items.pop_front();
+            match item {
+                Some(Item::Barrier(_)) => _ = queue.barriers.pop_front(),
+                Some(Item::Message(..)) => {}
+                None => _ = state.queues.remove(id),
             }
             item
         })

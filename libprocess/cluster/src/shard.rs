@@ -10,11 +10,11 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tracing::warn;
 
-use crate::envelope::Origin;
+use crate::envelope::Urgency;
 use crate::kind::{Activations, Host};
 use crate::member::Term;
 use crate::placement::ShardId;
-use crate::shared::Shared;
+use crate::shared::{Awaited, Shared};
 use crate::view::Holding;
 
 /// How long a handover waits for any request to finish before it admits the held ones. It doubles each time.
@@ -39,6 +39,8 @@ struct State {
     /// By kind, with whether that is a singleton.
     hosts: BTreeMap<String, (Arc<dyn Host>, bool)>,
     in_flight: usize,
+    /// How many of those a handover waits for, here or on another node.
+    awaited: usize,
     /// The requests that wait for the outcome of a handover. The node limits their number.
     held: Vec<Held>,
 }
@@ -59,27 +61,36 @@ struct Held {
 }
 
 /// Counts a request as in flight.
-pub(crate) struct Ticket(Arc<Shard>);
+pub(crate) struct Ticket {
+    shard: Arc<Shard>,
+    /// Present if a handover waits for the request.
+    awaited: Option<Awaited>,
+}
 
 impl Admission for Ticket {
     fn check(&self) -> Result<(), AskError> {
-        if self.0.term.is_valid() { Ok(()) } else { Err(AskError::NoSuchProcess) }
+        if self.shard.term.is_valid() { Ok(()) } else { Err(AskError::NoSuchProcess) }
     }
 }
 
 impl Drop for Ticket {
     fn drop(&mut self) {
-        let mut state = self.0.state.lock();
+        let mut state = self.shard.state.lock();
         state.in_flight -= 1;
+        state.awaited -= usize::from(self.awaited.is_some());
         if state.stage == Stage::Draining {
             state.close_if_drained();
             drop(state);
-            self.0.progress.notify_one();
+            self.shard.progress.notify_one();
         }
     }
 }
 
 impl State {
+    fn is_awaited(&self) -> bool {
+        matches!(self.stage, Stage::Draining | Stage::Stopping) || self.awaited > 0
+    }
+
     fn close_if_drained(&mut self) {
         if self.in_flight == 0 {
             self.stage = Stage::Stopping;
@@ -89,7 +100,13 @@ impl State {
 
 impl Shard {
     pub(crate) fn new(id: ShardId, revision: u64, term: &Arc<Term>) -> Arc<Self> {
-        let state = State { stage: Stage::Serving, hosts: BTreeMap::new(), in_flight: 0, held: Vec::new() };
+        let state = State {
+            stage: Stage::Serving,
+            hosts: BTreeMap::new(),
+            in_flight: 0,
+            awaited: 0,
+            held: Vec::new(),
+        };
         let (term, activations) = (Arc::clone(term), Arc::default());
         Arc::new(Self { id, revision, term, activations, state: Mutex::new(state), progress: Notify::new() })
     }
@@ -102,10 +119,15 @@ impl Shard {
         }
     }
 
-    /// Returns whether the shard is being handed over, and one of its actors is calling.
+    /// Returns whether a handover waits for an actor of this shard.
+    pub(crate) fn is_awaited(&self) -> bool {
+        self.state.lock().is_awaited()
+    }
+
+    /// Returns whether that is so, and one of its actors is calling.
     pub(crate) fn awaits_caller(&self) -> bool {
         let state = self.state.lock();
-        let hosts = state.hosts.values().filter(|_| state.stage == Stage::Draining);
+        let hosts = state.hosts.values().filter(|_| state.is_awaited());
         let hosts: Vec<_> = hosts.map(|(host, _)| Arc::clone(host)).collect();
         drop(state);
         hosts.iter().any(|host| host.is_caller())
@@ -157,19 +179,22 @@ impl Shard {
 
     pub(crate) fn accept(
         self: Arc<Self>,
+        shared: &Arc<Shared>,
         host: Arc<dyn Host>,
         key: String,
-        origin: Origin,
+        urgency: Urgency,
         request: RawRequest,
     ) {
         let mut state = self.state.lock();
-        match (state.stage, origin) {
-            (Stage::Serving, _) | (Stage::Draining, Origin::Handover) if self.term.is_valid() => {
+        match (state.stage, urgency) {
+            (Stage::Serving, _) | (Stage::Draining, Urgency::Awaited) if self.term.is_valid() => {
+                let awaited = (urgency == Urgency::Awaited).then(|| Awaited::begin(shared));
                 state.in_flight += 1;
+                state.awaited += usize::from(awaited.is_some());
                 drop(state);
-                host.forward(key, request, Ticket(self));
+                host.forward(key, request, Ticket { shard: self, awaited });
             }
-            (Stage::Draining, _) => state.held.push(Held { host, key, request }),
+            (Stage::Draining, Urgency::Ordinary) => state.held.push(Held { host, key, request }),
             _ => {
                 drop(state);
                 request.reject(AskError::NoSuchProcess);
@@ -199,8 +224,8 @@ impl Shard {
         outcome
     }
 
-    /// Returns whether all requests have finished. If none does, a handler may be waiting for a held one through an
-    /// actor of another shard, so these are admitted.
+    /// Returns whether all requests have finished. If none does, a handler may be waiting for a held one through a
+    /// request from before the handover, so these are admitted.
     async fn drain(self: &Arc<Self>, shared: &Shared) -> bool {
         let (mut patience, mut left) = (PATIENCE, shared.settings.stop_timeout);
         while self.state.lock().stage == Stage::Draining {
@@ -223,7 +248,7 @@ impl Shard {
         state.in_flight += held.len();
         drop(state);
         for Held { host, key, request } in held {
-            host.forward(key, request, Ticket(Arc::clone(self)));
+            host.forward(key, request, Ticket { shard: Arc::clone(self), awaited: None });
         }
     }
 

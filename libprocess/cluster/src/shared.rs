@@ -33,8 +33,8 @@ pub(crate) struct Shared {
     pub(crate) routes: Signal<Routes>,
     /// The shards that this node serves or is giving up.
     pub(crate) shards: RwLock<BTreeMap<ShardId, Arc<Shard>>>,
-    /// The number of them that are being handed over.
-    pub(crate) handovers: AtomicUsize,
+    /// The number of [`Awaited`] values.
+    pub(crate) awaited: AtomicUsize,
     pub(crate) outbox: Outbox,
     pub(crate) guard: OnceLock<WeakPid<Guard>>,
     /// Has the node list the store now.
@@ -55,6 +55,22 @@ pub(crate) enum Phase {
     Leaving,
     /// The outcome of leaving, or the failure to join.
     Ended(Result<(), Error>),
+}
+
+/// Stands for a handover, or for a request that one waits for. Without any, asks need not look for their sender.
+pub(crate) struct Awaited(Arc<Shared>);
+
+impl Awaited {
+    pub(crate) fn begin(shared: &Arc<Shared>) -> Self {
+        shared.awaited.fetch_add(1, Ordering::Relaxed);
+        Self(Arc::clone(shared))
+    }
+}
+
+impl Drop for Awaited {
+    fn drop(&mut self) {
+        self.0.awaited.fetch_sub(1, Ordering::Relaxed);
+    }
 }
 
 impl Phase {
@@ -109,14 +125,14 @@ impl Shared {
         };
         let request = request.with_content(envelope.name.clone(), envelope.payload.clone());
         match shard.host(self, kind, key) {
-            Ok(host) => shard.accept(host, key.to_owned(), envelope.origin, request),
+            Ok(host) => shard.accept(self, host, key.to_owned(), envelope.urgency, request),
             Err(error) => request.reject(error),
         }
     }
 
     /// Returns whether the calling code is an actor for which a handover waits.
     pub(crate) fn is_caller_awaited(&self) -> bool {
-        if self.handovers.load(Ordering::Relaxed) == 0 {
+        if self.awaited.load(Ordering::Relaxed) == 0 {
             return false;
         }
         let shards: Vec<_> = self.shards.read().values().cloned().collect();

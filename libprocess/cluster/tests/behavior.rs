@@ -27,6 +27,10 @@ enum Do {
     /// Relays to the first key, which relays to the second.
     Detour(String, String),
     Sleep(Duration),
+    /// Works for a while, and tells its own key to go on.
+    Tick,
+    /// Tells the key, and then asks it.
+    TellAndAsk(String),
     Hang,
     Pad(String),
 }
@@ -89,11 +93,21 @@ impl List {
                     .activation
                     .keys("lists")
                     .get(first)
-                    .ask(&Do::SlowRelay(500, second))
+                    .ask(&Do::SlowRelay(20, second))
                     .await
                     .unwrap();
             }
             Do::Sleep(time) => cx.node().clock().sleep(time).await.unwrap(),
+            Do::Tick => {
+                cx.node().clock().sleep(Duration::from_millis(200)).await.unwrap();
+                self.activation.keys("lists").get(self.activation.key()).tell(&Do::Tick);
+            }
+            Do::TellAndAsk(key) => {
+                let other = self.cluster.keys("lists").get(key);
+                other.tell(&Do::Append(0));
+                cx.node().clock().sleep(Duration::from_millis(20)).await.unwrap();
+                return other.ask(&Do::Append(0)).await.unwrap();
+            }
             Do::Hang => {
                 self.records.lock().hanging += 1;
                 let _hanging = Hanging(Arc::clone(&self.records));
@@ -261,20 +275,53 @@ fn busy_actor_that_asks_its_own_shard_is_handed_over_whole() {
     }
 }
 
+/// Returns a shard's owner, another member, and two keys of that shard.
+fn two_members_and_neighbors(fixture: &mut Fixture<'_>) -> (Cluster, (NodeId, Cluster), [String; 2]) {
+    let [(leaving_id, leaving), staying] = fixture.members();
+    // These have the same hash modulo 16.
+    let pairs = [["key-0", "key-15"], ["key-1", "key-13"], ["key-2", "key-31"], ["key-3", "key-40"]];
+    let pair = pairs.into_iter().find(|[key, _]| leaving.owner(key) == Some(fixture.sim.address(leaving_id)));
+    (leaving, staying, pair.unwrap().map(str::to_owned))
+}
+
 #[test]
-fn handover_admits_a_request_that_returns_through_another_node() {
+fn busy_shard_is_handed_over_whole_although_its_calls_return_to_it() {
+    check(0..6, |sim| {
+        let is_detour = sim.seed() % 2 == 0;
+        let mut fixture = Fixture::new(sim);
+        let (leaving, (id, staying), [first, last]) = two_members_and_neighbors(&mut fixture);
+        let middle = fixture.key_on(&staying, id);
+        let request = || {
+            if is_detour { Do::Detour(middle.clone(), last.clone()) } else { Do::TellAndAsk(last.clone()) }
+        };
+        let call = |_| {
+            let (list, request) = (staying.keys("lists").get(&first), request());
+            fixture.sim.get(id).unwrap().run(async move {
+                for _ in 0..40 {
+                    list.ask(&request).await.unwrap();
+                }
+            })
+        };
+        let calls: Vec<_> = (0..8).map(call).collect();
+        fixture.sim.run_for(TTL / 4);
+        fixture.sim.wait(2 * TTL, leaving.leave()).unwrap().unwrap();
+        calls.into_iter().for_each(|call| fixture.wait(call).unwrap());
+        let items = fixture.wait(staying.keys("lists").get(&last).ask(&Do::Pad(String::new()))).unwrap();
+        assert_eq!(items.len(), if is_detour { 320 } else { 640 });
+    });
+}
+
+#[test]
+fn actors_that_keep_telling_themselves_do_not_delay_a_handover() {
     let mut sim = Simulation::new(0);
     let mut fixture = Fixture::new(&mut sim);
-    let [(leaving_id, leaving), (staying_id, staying)] = fixture.members();
-    let first = fixture.key_on(&staying, leaving_id);
-    let middle = fixture.key_on(&staying, staying_id);
-    // With this many keys, some are in the shard of the first one.
-    let lasts = keys(32).filter(|key| *key != first && staying.owner(key) == staying.owner(&first));
-    let detours = lasts.map(|last| staying.keys("lists").get(&first).ask(&Do::Detour(middle.clone(), last)));
-    let mut asking = Box::pin(futures::future::join_all(detours));
-    assert!(fixture.sim.wait(Duration::from_millis(100), &mut asking).is_none());
-    fixture.wait(leaving.leave()).unwrap();
-    assert!(fixture.wait(asking).iter().all(Result::is_ok));
+    let (leaving, (_, staying), keys) = two_members_and_neighbors(&mut fixture);
+    for key in &keys {
+        staying.keys("lists").get(key).tell(&Do::Tick);
+        fixture.sim.run_for(Duration::from_millis(100));
+    }
+    fixture.sim.wait(TTL, leaving.leave()).unwrap().unwrap();
+    assert!(keys.iter().all(|key| fixture.records.lock().running.contains_key(key)));
 }
 
 #[test]

@@ -2,7 +2,6 @@
 
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,7 +15,7 @@ use crate::envelope::REFRESH;
 use crate::placement::{ShardId, shard_of};
 use crate::routes::router_of;
 use crate::shard::Shard;
-use crate::shared::{Phase, Shared};
+use crate::shared::{Awaited, Phase, Shared};
 use crate::store::StoreError;
 use crate::view::{Holding, Role, Step, View, entry_value, shard_entry_name};
 
@@ -180,7 +179,7 @@ impl<'a> Reconciler<'a> {
     }
 
     fn hand_over(&self, shard: Arc<Shard>) {
-        self.shared.handovers.fetch_add(1, Ordering::Relaxed);
+        let awaited = Awaited::begin(self.shared);
         shard.begin_handover();
         let shared = Arc::clone(self.shared);
         self.shared.node.run(async move {
@@ -190,7 +189,7 @@ impl<'a> Reconciler<'a> {
                     shared.unclean_stop.lock().get_or_insert(cause);
                 }
             }
-            shared.handovers.fetch_sub(1, Ordering::Relaxed);
+            drop(awaited);
             shared.refresh.notify_one();
         });
     }

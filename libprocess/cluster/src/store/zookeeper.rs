@@ -12,9 +12,12 @@ use zookeeper_client::{Acls, Client, CreateMode, CreateOptions, Error, SessionSt
 
 use super::{Entry, Lease, LeaseStore, StoreError, StoreFuture, check_location};
 
+const CONNECTION_TIMEOUT_MIN: Duration = Duration::from_millis(500);
+
 /// A store in ZooKeeper. Requires the `zookeeper` feature.
 ///
 /// The TTL is the session timeout, which the servers limit, by default to between 2 and 20 times their `tickTime`.
+/// The servers replace a leader that hangs after `syncLimit` ticks, so choose a TTL of at least four times that.
 #[derive(Clone)]
 pub struct ZooKeeperStore {
     servers: String,
@@ -64,6 +67,8 @@ impl LeaseStore for ZooKeeperStore {
     fn grant<'a>(&'a self, _node: &'a Node, ttl: Duration) -> StoreFuture<'a, Arc<dyn Lease>> {
         Box::pin(async move {
             let mut connector = Client::connector().with_session_timeout(ttl).with_fail_eagerly();
+            // By default, the client stays with a server that hangs until little of the lease is left.
+            connector = connector.with_connection_timeout((ttl / 10).max(CONNECTION_TIMEOUT_MIN));
             if let Some(credentials) = &self.credentials {
                 connector = connector.with_auth("digest", credentials.as_bytes());
             }
