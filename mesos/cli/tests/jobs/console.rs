@@ -112,6 +112,7 @@ fn default_server_is_shown_and_an_impostor_is_never_contacted() {
     write(&shell, "web", &[SERVICE]);
     shell.output("job apply web.toml --detach");
 
+    until("the master", || std::net::TcpStream::connect(&master).ok());
     until("the subscription", || get(&master, "/job-servers").text().find("framework_id"));
     let trap = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = trap.local_addr().unwrap();
