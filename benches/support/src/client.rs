@@ -68,8 +68,8 @@ impl Client {
             if let Some(end) = head.windows(4).position(|window| window == b"\r\n\r\n") {
                 let text = String::from_utf8_lossy(&head[..end]).to_ascii_lowercase();
                 assert!(text.starts_with("http/1.1 200"), "{text}");
-                let length = text.lines().find_map(|line| line.strip_prefix("content-length: "));
-                let length = length.and_then(|length| length.parse::<usize>().ok());
+                let length = text.lines().find_map(|line| line.strip_prefix("content-length:"));
+                let length = length.and_then(|length| length.trim().parse::<usize>().ok());
                 break (length.expect("the response has no Content-Length"), head.split_off(end + 4));
             }
         };
