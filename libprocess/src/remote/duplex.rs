@@ -86,7 +86,8 @@ impl NodeBuilder {
     ///
     /// Other messages use an incoming connection only once its address is proven. Either the access policy
     /// [vouches](crate::http::AccessPolicy::proves_address) for it, or this node connects to the address, and the
-    /// two nodes close one of their two connections.
+    /// two nodes close one of their two connections. Until then, a reply can overtake a message that its
+    /// handler has sent.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     #[doc(alias("bidirectional", "nat"))]
     pub fn duplex(mut self) -> Self {
