@@ -109,8 +109,7 @@ impl Sandbox {
         Ok((response.data, response.size))
     }
 
-    /// Like [`Self::read`], but uses concurrent reads to return up to `bytes_max` bytes, rounded up to a
-    /// whole chunk.
+    /// Like [`Self::read`], but uses concurrent reads to return up to `bytes_max` bytes.
     pub(crate) async fn read_ahead(
         &self,
         path: &str,
@@ -133,6 +132,7 @@ impl Sandbox {
             }
             data.extend(more);
         }
+        data.truncate(usize::try_from(bytes_max).unwrap_or(usize::MAX));
         Ok((data, size))
     }
 

@@ -121,8 +121,7 @@ pub(super) async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -
     let (mut begin, mut wanted) = (end, lines);
     while begin > 0 && wanted > 0 {
         let start = begin.saturating_sub(BLOCK_BYTES);
-        let (mut block, _) = sandbox.read_ahead(path, start, begin - start).await?;
-        block.truncate((begin - start) as usize);
+        let (block, _) = sandbox.read_ahead(path, start, begin - start).await?;
         // A trailing newline terminates the last line and does not start a new one.
         let body = if begin == end { block.strip_suffix(b"\n").unwrap_or(&block) } else { &block };
         match last_breaks(body, wanted) {

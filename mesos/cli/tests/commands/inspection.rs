@@ -42,6 +42,20 @@ fn agent_address_is_rejected_as_a_master() {
 }
 
 #[test]
+fn tail_of_a_growing_file_has_the_requested_number_of_lines() {
+    let cluster = Cluster::local(1);
+    let master = cluster.master();
+    let mut framework = Framework::subscribe(master, framework_info("busy"));
+    let command = "echo tick; echo tick; while echo tick; do sleep 0.001; done";
+    framework.run(|offer| command_task("busy-1", offer, command));
+    let tail = || call(&cluster.scratch, &["tail", "--master", master, "-n", "2", "busy-1"]).stdout;
+    until("the task to write", || tail().starts_with("tick\ntick\n").then_some(()));
+    for _ in 0..5 {
+        assert_eq!(tail(), "tick\ntick\n");
+    }
+}
+
+#[test]
 fn sandbox_of_a_task_is_listed_printed_and_followed() {
     let cluster = Cluster::local(1);
     let master = cluster.master();
