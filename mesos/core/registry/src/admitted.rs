@@ -64,6 +64,12 @@ impl Admitted {
         true
     }
 
+    /// Returns the capacity that [`Self::encode_into`] needs.
+    pub(crate) fn encoded_bytes_max(&self) -> usize {
+        const HEAD_BYTES_MAX: usize = 16;
+        HEAD_BYTES_MAX + self.agents.iter().map(|admission| admission.bytes.len()).sum::<usize>()
+    }
+
     /// Appends the list to an encoded registry that has no agent list.
     pub(crate) fn encode_into(&self, registry: &mut Vec<u8>) {
         if !self.agents.is_empty() {

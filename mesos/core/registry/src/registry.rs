@@ -115,13 +115,18 @@ impl Registry {
     pub fn encode(&self) -> Vec<u8> {
         // Concatenating the encoded parts of a protobuf message yields the encoding of the whole.
         let mut bytes = self.contents.encode_wire();
+        let mut rest = self.lost().encode_wire();
+        rest.extend(protobuf::encode(&self.extension));
+        self.volume_owners.values().for_each(|owner| rest.extend_from_slice(&owner.bytes));
+        rest.extend(self.tenants.encode());
+        rest.extend(self.handover.encode(self.master_id()));
+        rest.extend(&self.unknown);
+        // The agents take megabytes, so they are copied only once. With a rounded size, the allocator can reuse
+        // the previous buffer of a registry that grows with each write.
+        let length = bytes.len() + self.admitted.encoded_bytes_max() + rest.len();
+        bytes.reserve_exact(length.next_power_of_two() - bytes.len());
         self.admitted.encode_into(&mut bytes);
-        bytes.extend(self.lost().encode_wire());
-        bytes.extend(protobuf::encode(&self.extension));
-        self.volume_owners.values().for_each(|owner| bytes.extend_from_slice(&owner.bytes));
-        bytes.extend(self.tenants.encode());
-        bytes.extend(self.handover.encode(self.master_id()));
-        bytes.extend(&self.unknown);
+        bytes.extend(rest);
         bytes
     }
 
