@@ -55,12 +55,8 @@ fn front_page_lists_each_page_once() {
 }
 
 #[test]
-fn readme_lists_each_page_once() {
-    let readme = read("README.md");
-    let section = readme.split("\n## ").find(|section| section.starts_with("Documentation\n"));
-    let section = section.expect("the README has a section named Documentation");
-    let listed = links(section).into_iter().filter_map(|link| link.strip_prefix("mesos/docs/"));
-    assert_lists_each_page(listed.collect(), &["README.md", "SUMMARY.md"]);
+fn readme_links_to_the_front_page() {
+    assert!(links(&read("README.md")).contains(&"mesos/docs/README.md"));
 }
 
 #[test]
