@@ -32,6 +32,7 @@ mod setup;
 
 pub use connection::{Connection, Connector, Events, InventoryReader};
 pub use flags::{DEFAULT_PORT, Flags};
+pub use mesos_coordination::Election;
 pub use metrics::METRICS;
-pub use server::{Election, Parts, Rejection, Server};
+pub use server::{Parts, Rejection, Server};
 pub use setup::LOG_DIRECTORY;

@@ -8,7 +8,7 @@ use futures::FutureExt;
 use futures::future::Shared;
 use libprocess::{Failure, Future, Node, Pid, Promise};
 use mesos_api::v1::FrameworkInfo;
-use mesos_coordination::{MasterContender, MasterDetector};
+use mesos_coordination::{Election, MasterContender};
 use mesos_jobs::view::AgentWait;
 use mesos_jobs::{Change, Entry, Error, Rollout, Scheduler, Spec};
 use mesos_log::Log;
@@ -38,14 +38,6 @@ pub struct Parts {
     pub inventory: InventoryReader,
     /// Whether the agents start and end with the server, so that no task in the log is running at its start.
     pub has_own_agents: bool,
-}
-
-/// One server's access to the election.
-pub struct Election {
-    /// Joins it.
-    pub contender: Arc<dyn MasterContender>,
-    /// Reports its winner.
-    pub detector: Arc<dyn MasterDetector>,
 }
 
 /// Why a request did not succeed.

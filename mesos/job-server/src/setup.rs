@@ -1,16 +1,11 @@
 //! Builds a server's node and parts from its flags.
 
 use std::io;
-use std::sync::Arc;
-use std::time::Duration;
 
 use libprocess::{Failure, Node, NodeBuilder};
 use mesos_api::v1::{FrameworkInfo, Label, Labels};
 use mesos_auth::{Bundle, Credentials, Role};
-use mesos_coordination::{
-    Group, MasterAddress, StandaloneContender, StandaloneDetector, ZooKeeperContender, ZooKeeperDetector,
-    ZooKeeperUrl,
-};
+use mesos_coordination::{Election, Group, MasterAddress};
 use mesos_daemon::security::{DaemonNode, Profile, is_true};
 use mesos_jobs::FRAMEWORK_LABEL;
 use mesos_log::{Log, Network};
@@ -18,7 +13,7 @@ use mesos_modules::{AccessModules, Catalogue, ModuleError};
 use mesos_scheduler::Config;
 use stout::flags::Presets;
 
-use crate::{Election, Flags, Parts, access, api, connection};
+use crate::{Flags, Parts, access, api, connection};
 
 /// The directory of the replica within the work directory.
 pub const LOG_DIRECTORY: &str = "jobs_log";
@@ -112,7 +107,7 @@ impl Flags {
         let url = self.zk.as_ref().map(|url| url.child("job_servers"));
         let session_timeout = self.zk_session_timeout;
         let own = node.clone();
-        let election = move || election(&own, url.as_ref(), session_timeout);
+        let election = move || Election::start(&own, url.as_ref(), session_timeout);
         let has_standbys = self.quorum.is_some_and(|quorum| quorum > 1);
         Ok(Parts {
             id: uuid::Uuid::new_v4().to_string(),
@@ -161,17 +156,5 @@ impl Flags {
                 .discover_peers(log.upid(), move |all| network.set(all));
         }
         Ok(log)
-    }
-}
-
-fn election(node: &Node, url: Option<&ZooKeeperUrl>, session_timeout: Duration) -> Election {
-    let Some(url) = url else {
-        let detector = Arc::new(StandaloneDetector::default());
-        return Election { contender: Arc::new(StandaloneContender::new(Arc::clone(&detector))), detector };
-    };
-    let group = Group::start(node, url.clone(), session_timeout);
-    Election {
-        contender: Arc::new(ZooKeeperContender::new(group.clone())),
-        detector: Arc::new(ZooKeeperDetector::new(group, url)),
     }
 }

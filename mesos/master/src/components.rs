@@ -9,6 +9,7 @@ use mesos_allocator::{Allocator, Explanation, HierarchicalAllocator, Sink};
 use mesos_api::v1::FrameworkId;
 use mesos_auth::Authorizer;
 use mesos_auth::cram_md5::CramMd5Authenticator;
+use mesos_coordination::Election;
 use mesos_daemon::files::Files;
 use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::{access, endpoint, version};
@@ -16,7 +17,6 @@ use mesos_modules::{Extension, MasterExtensions};
 use mesos_registrar::Registrar;
 use uuid::Uuid;
 
-use crate::election::Election;
 use crate::flags::Flags;
 use crate::offer_review::ReviewedAllocator;
 use crate::{StartError, registry};
@@ -98,7 +98,7 @@ impl Components {
         endpoint::guard(node, &authorizer, &registry, "/registrar(1)/registry");
         Ok(Self {
             allocator,
-            election: Election::new(node, flags),
+            election: Election::start(node, flags.zk.as_ref(), flags.zk_session_timeout),
             files: Files::start(node, Arc::clone(&authorizer)).map_err(failed)?,
             logging: logging::serve(node, verbosity, Arc::clone(&authorizer)).map_err(failed)?,
             registrar,

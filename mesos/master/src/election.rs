@@ -2,42 +2,12 @@
 
 use std::sync::Arc;
 
-use libprocess::{Context, Node};
+use libprocess::Context;
 use mesos_api::v1::MasterInfo;
-use mesos_coordination::{
-    Candidacy, Detected, Group, MasterContender, MasterDetector, StandaloneContender, StandaloneDetector,
-    ZooKeeperContender, ZooKeeperDetector,
-};
+use mesos_coordination::{Candidacy, Detected};
 use tracing::{info, warn};
 
-use crate::flags::Flags;
 use crate::process::MasterProcess;
-
-/// The mechanism by which masters elect a leader.
-#[derive(Clone)]
-pub struct Election {
-    /// Enters this master in the election.
-    pub contender: Arc<dyn MasterContender>,
-    /// Reports the current leader.
-    pub detector: Arc<dyn MasterDetector>,
-}
-
-impl Election {
-    /// Creates a ZooKeeper election if `--zk` is set, and a standalone one otherwise.
-    pub(crate) fn new(node: &Node, flags: &Flags) -> Self {
-        let Some(url) = &flags.zk else { return Self::standalone() };
-        let group = Group::start(node, url.clone(), flags.zk_session_timeout);
-        Self {
-            detector: Arc::new(ZooKeeperDetector::new(group.clone(), url)),
-            contender: Arc::new(ZooKeeperContender::new(group)),
-        }
-    }
-
-    fn standalone() -> Self {
-        let detector = Arc::new(StandaloneDetector::default());
-        Self { contender: Arc::new(StandaloneContender::new(Arc::clone(&detector))), detector }
-    }
-}
 
 impl MasterProcess {
     /// Enters the election and watches for leader changes.

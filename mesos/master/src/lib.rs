@@ -79,6 +79,6 @@ mod webui;
 mod whitelist;
 
 pub use components::{Components, StartAllocator};
-pub use election::Election;
 pub use flags::{Flags, IGNORED_FLAGS};
 pub use master::{Master, StartError};
+pub use mesos_coordination::Election;

@@ -13,6 +13,7 @@ use mesos_auth::Authorizer;
 use mesos_cluster::{
     Cluster, ConnectionId, Effect, Input, OperatorAction, OperatorError, Registry, RequestId,
 };
+use mesos_coordination::Election;
 use mesos_daemon::files::Files;
 use mesos_daemon::history::History;
 use mesos_registrar::Registrar;
@@ -21,7 +22,6 @@ use tracing::info;
 
 use crate::clients::Clients;
 use crate::components::StartAllocator;
-use crate::election::Election;
 use crate::in_order::InOrder;
 use crate::maintenance::Statuses;
 use crate::metrics::{HISTORY_METRICS, Metrics};

@@ -30,6 +30,7 @@
 mod address;
 mod contender;
 mod detector;
+mod election;
 mod group;
 mod url;
 mod zookeeper;
@@ -40,6 +41,7 @@ pub use detector::{
     AddressDetector, Detected, DetectorError, LEADER_HEADER, LEADER_ROUTE, Leader, LeaderCallback,
     LeaderReport, MasterDetector, StandaloneDetector, detector, find,
 };
+pub use election::Election;
 pub use group::{Group, GroupError, GroupState, Member, MembershipState};
 pub use url::{UrlError, ZooKeeperUrl};
 pub use zookeeper::{ZooKeeperContender, ZooKeeperDetector};
