@@ -21,6 +21,9 @@ pub const SOURCES_ROUTE: &str = "dns-sources";
 /// The path of a job server's feed. Its query parameter `after` is the position of the last [`Update`].
 pub const FEED_PATH: &str = "/jobs/v1/discovery";
 
+/// The label of a job server's framework. Any framework can have it, so it is no proof.
+pub const FRAMEWORK_LABEL: &str = "mesos.jobs";
+
 /// The framework name of a job server without `--framework_name`.
 pub const DEFAULT_NAME: &str = "jobs";
 

@@ -108,7 +108,7 @@ pub use discovery::Discovery;
 pub use downgrade::Release;
 pub use error::{Error, ErrorCode};
 pub use inventory::{ClusterView, InventoryError, Scope};
-pub use recovery::FRAMEWORK_LABEL;
+pub use mesos_discovery::FRAMEWORK_LABEL;
 pub use rollout::{FailedTask, Rollout, RolloutState};
 pub use run::{Parameters, Run, RunState};
 pub use scheduler::{Effect, Event, Output, Scheduler};

@@ -14,6 +14,7 @@ use std::time::Duration;
 use mesos_api::v1::master::response::get_frameworks::Framework;
 use mesos_api::v1::master::response::{GetState, GetTasks};
 use mesos_api::v1::{self, FrameworkInfo, TaskState, TaskStatus};
+use mesos_discovery::FRAMEWORK_LABEL;
 use stout::Time;
 
 use crate::adoption::Found;
@@ -22,9 +23,6 @@ use crate::scheduler::Scheduler;
 use crate::state::Identity;
 use crate::task::{Presence, TaskName};
 use crate::update::Verdict;
-
-/// The label of the frameworks that are job servers.
-pub const FRAMEWORK_LABEL: &str = "mesos.jobs";
 
 /// How long after a takeover the search waits for the agents of a new master, which learns of tasks and frameworks
 /// only from them.

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use libprocess::http::{HeaderMap, Request, Response};
 use libprocess::{Node, Pid};
 use mesos_api::v1::{FrameworkId, FrameworkInfo};
-use mesos_discovery::{Source, Sources};
+use mesos_discovery::{FRAMEWORK_LABEL, Source, Sources};
 use serde_json::json;
 
 use crate::authorization::Visibility;
@@ -13,9 +13,6 @@ use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 use crate::view::{Identity, View};
 use crate::webui::identity_headers;
-
-/// The label of a job server's framework. Any framework can have it.
-const LABEL: &str = "mesos.jobs";
 
 /// The port of a job server on the master's host, at which the CLI looks for it too.
 const DEFAULT_PORT: u16 = 5052;
@@ -138,7 +135,7 @@ pub(crate) async fn sources(master: Pid<MasterProcess>, request: Request) -> Res
 }
 
 pub(super) fn is_job_server(info: &FrameworkInfo, known: Option<&[String]>) -> bool {
-    info.labels.iter().flat_map(|it| &it.labels).any(|label| label.key == LABEL)
+    info.labels.iter().flat_map(|it| &it.labels).any(|label| label.key == FRAMEWORK_LABEL)
         && known.is_none_or(|known| info.principal.as_ref().is_some_and(|it| known.contains(it)))
 }
 
