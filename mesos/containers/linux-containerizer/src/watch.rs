@@ -65,6 +65,8 @@ async fn wait_with_pidfd(process: Identity) -> Option<()> {
 mod tests {
     use std::process::Command;
 
+    use tokio::time::timeout;
+
     use super::*;
 
     #[tokio::test]
@@ -80,6 +82,8 @@ mod tests {
     #[tokio::test]
     async fn reused_pid_counts_as_exited() {
         let me = Identity::of(std::process::id()).unwrap();
-        exited(Identity { start_ticks: me.start_ticks + 1, ..me }).await;
+        let earlier_owner = Identity { start_ticks: me.start_ticks + 1, ..me };
+        assert!(timeout(Duration::ZERO, exited(earlier_owner)).await.is_ok());
+        assert!(timeout(Duration::ZERO, exited(me)).await.is_err());
     }
 }

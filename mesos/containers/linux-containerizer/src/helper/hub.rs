@@ -292,6 +292,10 @@ mod tests {
         for _ in 0..100 {
             hub.publish(&Frame::Stdout(vec![0; 32 << 10]));
         }
-        hub.finish(Duration::from_secs(20));
+        assert!(hub.lock().readers.is_empty());
+        let mut second = attach(&hub);
+        let output = Frame::Stdout(b"later".to_vec());
+        hub.publish(&output);
+        assert_eq!(read(&mut second), Some(output));
     }
 }
