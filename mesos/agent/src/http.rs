@@ -16,13 +16,13 @@ mod view;
 use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess::http::{Operation, Reply, Request, Response, Route};
+use libprocess::http::{Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
 use mesos_access::Action;
 use mesos_api::media::{JSON, RECORDIO};
 use mesos_daemon::flags::NetworkFlags;
 use mesos_daemon::logging::levels;
-use mesos_daemon::operations::{GET, POST, UNDESCRIBED, get_json};
+use mesos_daemon::operations::{GET, POST, get_json};
 use mesos_daemon::requests;
 
 use self::storage::archives::TAR;
@@ -37,123 +37,126 @@ pub(crate) type ErrorResponse = Response;
 
 /// Installs all routes.
 pub(crate) fn install(cx: &mut Context<AgentProcess>, network: Arc<NetworkFlags>) {
-    let help = "Handles calls to the v1 executor API (POST).";
+    install_apis(cx, network);
+    install_storage(cx);
+    install_volume_archives(cx);
+    install_containers(cx);
+    install_agent_status(cx);
+}
+
+fn install_apis(cx: &mut Context<AgentProcess>, network: Arc<NetworkFlags>) {
+    let route =
+        Route::new("/api/v1/executor").realm(EXECUTOR).help("Handles calls to the v1 executor API (POST).");
     let flags = Arc::clone(&network);
-    route(cx, EXECUTOR, "/api/v1/executor", UNDESCRIBED, help, move |agent, request| {
+    serve(cx, route, move |agent, request| {
         keeping_connection(Arc::clone(&flags), executor_api::call(agent, request))
     });
-    let help = "Handles calls to the v1 resource provider API (POST).";
-    route(cx, READWRITE, "/api/v1/resource_provider", UNDESCRIBED, help, move |agent, request| {
+
+    let route =
+        read_write("/api/v1/resource_provider").help("Handles calls to the v1 resource provider API (POST).");
+    serve(cx, route, move |agent, request| {
         keeping_connection(Arc::clone(&network), provider_call(agent, request))
     });
-    let operators = Route::new("/api/v1")
-        .help("Handles calls to the v1 operator API (POST).")
-        .realm(READWRITE)
-        .stream_body_of(RECORDIO);
+
     // An interactive client may be idle for a long time. Disconnects are detected by other means.
-    route_with(cx, operators.body_idle_timeout(INPUT_IDLE_TIMEOUT), api::call);
-    route(
-        cx,
-        READWRITE,
-        "/api/ext/v1",
-        UNDESCRIBED,
-        "Handles calls to the extension API, which is not part of Apache Mesos (POST).",
-        extension::call,
-    );
-    let help = "Handles calls that list, create, grow, snapshot and destroy CSI volumes (POST).";
-    route(cx, READWRITE, "/api/ext/v1/storage", UNDESCRIBED, help, storage::call);
-    let help = "Returns a snapshot as a tar archive (POST). Required query parameters: provider, snapshot.";
-    route(
-        cx,
-        READWRITE,
-        "/api/ext/v1/storage/export",
-        &[POST.required_query(&["provider", "snapshot"]).returns(TAR, "Binary")],
-        help,
-        storage::archives::export,
-    );
-    let help = "Creates a volume from a tar archive (POST). Required query parameters: provider, name, profile, \
-                role, bytes.";
-    let import = Route::new("/api/ext/v1/storage/import").help(help).realm(READWRITE).stream_body();
+    let route = read_write("/api/v1")
+        .stream_body_of(RECORDIO)
+        .body_idle_timeout(INPUT_IDLE_TIMEOUT)
+        .help("Handles calls to the v1 operator API (POST).");
+    serve(cx, route, api::call);
+
+    let route = read_write("/api/ext/v1")
+        .help("Handles calls to the extension API, which is not part of Apache Mesos (POST).");
+    serve(cx, route, extension::call);
+}
+
+fn install_storage(cx: &mut Context<AgentProcess>) {
+    let route = read_write("/api/ext/v1/storage")
+        .help("Handles calls that list, create, grow, snapshot and destroy CSI volumes (POST).");
+    serve(cx, route, storage::call);
+
+    let route = read_only("/storage")
+        .operations(&[get_json("Storage")])
+        .help("Returns the storage providers, pools, volumes and snapshots as JSON.");
+    serve(cx, route, storage::endpoint);
+}
+
+fn install_volume_archives(cx: &mut Context<AgentProcess>) {
     let upload =
-        POST.required_query(&["provider", "name", "profile", "role", "bytes"]).accepts(TAR, "Binary");
-    let import = import.operations(&[upload.returns(JSON, "ImportedVolume")]);
-    route_with(cx, import.body_idle_timeout(storage::archives::IDLE_TIMEOUT), storage::archives::import);
+        |path: &str| read_write(path).stream_body().body_idle_timeout(storage::archives::IDLE_TIMEOUT);
+
+    let help = "Returns a snapshot as a tar archive (POST). Required query parameters: provider, snapshot.";
+    let operation = POST.required_query(&["provider", "snapshot"]).returns(TAR, "Binary");
+    let route = read_write("/api/ext/v1/storage/export").operations(&[operation]).help(help);
+    serve(cx, route, storage::archives::export);
+
+    let help = "Creates a volume from a tar archive (POST). Required query parameters: provider, name, \
+                profile, role, bytes.";
+    let operation = POST
+        .required_query(&["provider", "name", "profile", "role", "bytes"])
+        .accepts(TAR, "Binary")
+        .returns(JSON, "ImportedVolume");
+    let route = upload("/api/ext/v1/storage/import").operations(&[operation]).help(help);
+    serve(cx, route, storage::archives::import);
+
     let help = "Returns a persistent volume as a tar archive (POST). Required query parameters: role, name.";
-    let download = &[POST.required_query(&["role", "name"]).returns(TAR, "Binary")];
-    route(cx, READWRITE, "/api/ext/v1/storage/export-volume", download, help, storage::persistent::export);
-    let help = "Replaces the files of a persistent volume with a tar archive (POST). Required query parameters: role, \
-                name, replace.";
-    let restore = Route::new("/api/ext/v1/storage/restore-volume").help(help).realm(READWRITE).stream_body();
-    let restore =
-        restore.operations(&[POST.required_query(&["role", "name", "replace"]).accepts(TAR, "Binary")]);
-    route_with(cx, restore.body_idle_timeout(storage::archives::IDLE_TIMEOUT), storage::persistent::restore);
-    let help = "Returns the storage providers, pools, volumes and snapshots as JSON.";
-    route(cx, READONLY, "/storage", &[get_json("Storage")], help, storage::endpoint);
-    for path in ["/state", "/state.json"] {
-        route(
-            cx,
-            READONLY,
-            path,
-            &[get_json("AgentState")],
-            "Returns the state of the agent, including its resources, frameworks, executors and tasks.",
-            endpoints::state,
-        );
-    }
-    for path in ["/flags", "/flags.json"] {
-        route(
-            cx,
-            READONLY,
-            path,
-            &[get_json("Flags")],
-            "Returns this agent's flags as JSON.",
-            endpoints::flags,
-        );
-    }
+    let operation = POST.required_query(&["role", "name"]).returns(TAR, "Binary");
+    let route = read_write("/api/ext/v1/storage/export-volume").operations(&[operation]).help(help);
+    serve(cx, route, storage::persistent::export);
+
+    let help = "Replaces the files of a persistent volume with a tar archive (POST). Required query \
+                parameters: role, name, replace.";
+    let operation = POST.required_query(&["role", "name", "replace"]).accepts(TAR, "Binary");
+    let route = upload("/api/ext/v1/storage/restore-volume").operations(&[operation]).help(help);
+    serve(cx, route, storage::persistent::restore);
+}
+
+fn install_containers(cx: &mut Context<AgentProcess>) {
     for path in ["/containers", "/containers.json"] {
-        route(
-            cx,
-            READONLY,
-            path,
-            &[get_json("ContainerList").query(&["container_id"])],
-            "Returns the status and resource usage of containers. Use ?container_id= to select one \
-             container.",
-            endpoints::containers,
-        );
+        let help = "Returns the status and resource usage of containers. Use ?container_id= to select one \
+                    container.";
+        let route =
+            read_only(path).operations(&[get_json("ContainerList").query(&["container_id"])]).help(help);
+        serve(cx, route, endpoints::containers);
     }
-    let command = "Returns the command line of a task as JSON. Query parameters: framework_id, task_id.";
-    route(
-        cx,
-        READONLY,
-        "/task-command",
-        &[get_json("TaskCommand").required_query(&["framework_id", "task_id"])],
-        command,
-        endpoints::task_command,
-    );
-    let debug = "Returns the containerizer's pending operations and the time that each container spent in each \
-         state.";
-    route(
-        cx,
-        READONLY,
-        "/containerizer/debug",
-        &[get_json("ContainerizerDebug")],
-        debug,
-        endpoints::containerizer_debug,
-    );
+
+    let route = read_only("/task-command")
+        .operations(&[get_json("TaskCommand").required_query(&["framework_id", "task_id"])])
+        .help("Returns the command line of a task as JSON. Query parameters: framework_id, task_id.");
+    serve(cx, route, endpoints::task_command);
+
+    let help = "Returns the containerizer's pending operations and the time that each container spent in \
+                each state.";
+    let route = read_only("/containerizer/debug").operations(&[get_json("ContainerizerDebug")]).help(help);
+    serve(cx, route, endpoints::containerizer_debug);
+
     for path in ["/monitor/statistics", "/monitor/statistics.json"] {
-        route(
-            cx,
-            READONLY,
-            path,
-            &[get_json("Statistics")],
-            "Returns resource usage statistics for running executors.",
-            endpoints::statistics,
-        );
+        let route = read_only(path)
+            .operations(&[get_json("Statistics")])
+            .help("Returns resource usage statistics for running executors.");
+        serve(cx, route, endpoints::statistics);
     }
-    cx.serve_with(
-        Route::new("/health").help("Returns 200 OK if the agent is running.").operations(&[GET]),
-        |request: Request| requests::logged(request, |_| Response::ok().into()),
-    );
-    route(cx, READWRITE, "/log-levels", levels::OPERATIONS, levels::HELP, log_levels);
+}
+
+fn install_agent_status(cx: &mut Context<AgentProcess>) {
+    for path in ["/state", "/state.json"] {
+        let help =
+            "Returns the state of the agent, including its resources, frameworks, executors and tasks.";
+        let route = read_only(path).operations(&[get_json("AgentState")]).help(help);
+        serve(cx, route, endpoints::state);
+    }
+
+    for path in ["/flags", "/flags.json"] {
+        let route =
+            read_only(path).operations(&[get_json("Flags")]).help("Returns this agent's flags as JSON.");
+        serve(cx, route, endpoints::flags);
+    }
+
+    let route = Route::new("/health").operations(&[GET]).help("Returns 200 OK if the agent is running.");
+    cx.serve_with(route, |request: Request| requests::logged(request, |_| Response::ok().into()));
+
+    let route = read_write("/log-levels").operations(levels::OPERATIONS).help(levels::HELP);
+    serve(cx, route, log_levels);
 }
 
 async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
@@ -185,20 +188,15 @@ async fn provider_call(agent: Pid<AgentProcess>, request: Request) -> Result<Res
     }
 }
 
-fn route<F>(
-    cx: &mut Context<AgentProcess>,
-    realm: &str,
-    path: &str,
-    operations: &[Operation],
-    help: &'static str,
-    handler: impl Fn(libprocess::Pid<AgentProcess>, Request) -> F + Send + Sync + 'static,
-) where
-    F: Future<Output = Result<Response, ErrorResponse>> + Send + 'static,
-{
-    route_with(cx, Route::new(path).help(help).operations(operations).realm(realm), handler);
+fn read_only(path: &str) -> Route {
+    Route::new(path).realm(READONLY)
 }
 
-fn route_with<F>(
+fn read_write(path: &str) -> Route {
+    Route::new(path).realm(READWRITE)
+}
+
+fn serve<F>(
     cx: &mut Context<AgentProcess>,
     route: Route,
     handler: impl Fn(libprocess::Pid<AgentProcess>, Request) -> F + Send + Sync + 'static,

@@ -50,6 +50,14 @@ impl WireMessage for Registration {
 
 /// Installs the handlers for all messages that the master accepts.
 pub(crate) fn install(cx: &mut Context<MasterProcess>) {
+    on(cx, |master, cx, from, message: AuthenticateMessage| master.authenticate(cx, from, &message));
+    install_scheduler_messages(cx);
+    install_agent_registration(cx);
+    install_agent_reports(cx);
+    install_volume_claims(cx);
+}
+
+fn install_scheduler_messages(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, call: Call| master.receive(cx, from, call));
     on(cx, |master, cx, from, message: RegisterFrameworkMessage| {
         master.register_framework(cx, from, message.framework);
@@ -91,8 +99,9 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |_master, cx, from, _: SubmitSchedulerRequest| {
         cx.send(from, &SubmitSchedulerResponse { okay: false });
     });
-    on(cx, |master, cx, from, message: AuthenticateMessage| master.authenticate(cx, from, &message));
+}
 
+fn install_agent_registration(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, Registration { message, announcement }| {
         if let Err(message) = security::check_hostname(cx.node(), from, &message.slave.hostname) {
             return cx.send(from, &ShutdownMessage { message: Some(message) });
@@ -125,6 +134,9 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, message: UnregisterSlaveMessage| {
         master.agent_message(cx, from, FromAgent::Unregister(message));
     });
+}
+
+fn install_agent_reports(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, message: UpdateSlaveMessage| {
         master.agent_message(cx, from, FromAgent::Update(message));
     });
@@ -140,6 +152,9 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, message: UpdateOperationStatusMessage| {
         master.agent_message(cx, from, FromAgent::OperationUpdate(message));
     });
+}
+
+fn install_volume_claims(cx: &mut Context<MasterProcess>) {
     cx.install(|master: &mut MasterProcess, cx, from, message: ClaimVolumesMessage| match message.owner {
         // Confirm support even before recovery, because the registration that follows may be accepted.
         None => {

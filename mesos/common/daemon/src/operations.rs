@@ -23,6 +23,3 @@ pub const fn post_json(schema: &'static str) -> Operation {
 pub const fn post_form(schema: &'static str) -> Operation {
     POST.accepts("application/x-www-form-urlencoded", schema)
 }
-
-/// The operations of a route that OpenAPI does not describe: a call API with `.proto` files, or the web UI.
-pub const UNDESCRIBED: &[Operation] = &[];
