@@ -24,7 +24,7 @@ use crate::clients::Clients;
 use crate::components::Components;
 use crate::flags::Flags;
 use crate::in_order::InOrder;
-use crate::metrics::Metrics;
+use crate::metrics::{Metrics, connected_agents};
 use crate::observer::PingSettings;
 use crate::peers::Peers;
 use crate::process::{AllocatorSlot, MASTER_ID, MasterProcess};
@@ -163,7 +163,7 @@ impl Master {
                 info: info.clone(),
                 start_time: node.now(),
                 role_whitelist: flags.role_whitelist(),
-                security: synchronizer.map(|synchronizer| Arc::clone(synchronizer.directory())),
+                security: synchronizer.as_ref().map(|synchronizer| Arc::clone(synchronizer.directory())),
                 renderer: renderer.clone(),
                 flags,
             }),
@@ -172,6 +172,10 @@ impl Master {
             renderer.terminate();
             StartError::Spawn { address: node.address(), source }
         })?;
+        if let Some(synchronizer) = synchronizer {
+            let master = pid.clone();
+            synchronizer.pace_by(Box::new(move || Box::pin(connected_agents(master.clone()))));
+        }
         if let Some(failed) = replica_failed {
             crate::registry::watch(failed, &pid);
         }

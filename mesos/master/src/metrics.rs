@@ -222,6 +222,12 @@ fn gauges(registry: &Registry, master: &Pid<MasterProcess>) -> Vec<PullGauge> {
     gauges
 }
 
+/// Returns the number of connected agents, or `None` if the master has terminated.
+pub(crate) async fn connected_agents(master: Pid<MasterProcess>) -> Option<usize> {
+    let view = master.ask(|master, _cx| master.view()).await.ok()?;
+    Some(Totals::of(&view).await?.agents_connected)
+}
+
 /// Registers a gauge that is computed from the current view.
 fn gauge<F: Future<Output = Option<f64>> + Send + 'static>(
     registry: &Registry,

@@ -8,11 +8,12 @@ mod follower;
 mod routes;
 
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 pub use directory::Directory;
 use follower::Follower;
+use futures::future::BoxFuture;
 use libprocess::metrics::{Counter, Described, PullGauge};
 use libprocess::{Context, Node, Pid, Process};
 use mesos_auth::{CertificateStatus, Role, SignedPolicy};
@@ -108,6 +109,9 @@ struct Renewal {
     public_key: String,
 }
 
+/// Returns the number of agents that ask this daemon for updates, if it is known.
+pub type AgentCount = Box<dyn Fn() -> BoxFuture<'static, Option<usize>> + Send + Sync>;
+
 /// The actor that updates a daemon's directory. It ends with its node.
 #[derive(Clone, Debug)]
 pub struct Synchronizer {
@@ -129,6 +133,7 @@ impl Synchronizer {
         let process = SyncProcess {
             follower: Some(Follower::new(node, Arc::clone(&directory))),
             directory: Arc::clone(&directory),
+            agent_count: Arc::default(),
             detector: None,
             leader: None,
             interval: INTERVAL_MIN,
@@ -149,6 +154,13 @@ impl Synchronizer {
         self.pid.tell(move |process, _cx| process.detector = Some(detector));
     }
 
+    /// Makes a master's agents ask less often the more of them there are. Only the first call has an effect.
+    pub fn pace_by(&self, count: AgentCount) {
+        self.pid.tell(move |process, _cx| {
+            process.agent_count.get_or_init(|| count);
+        });
+    }
+
     /// Returns the daemon's directory.
     #[must_use]
     pub fn directory(&self) -> &Arc<Directory> {
@@ -158,6 +170,8 @@ impl Synchronizer {
 
 struct SyncProcess {
     directory: Arc<Directory>,
+    /// Shared with the routes.
+    agent_count: Arc<OnceLock<AgentCount>>,
     /// `None` while an update is in progress.
     follower: Option<Follower>,
     /// Kept, because a detector stops when it is dropped.
@@ -193,7 +207,7 @@ impl SyncProcess {
 
 impl Process for SyncProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        routes::install(cx, &self.directory);
+        routes::install(cx, &self.directory, &self.agent_count);
         self.update(cx);
     }
 }

@@ -1,6 +1,6 @@
 //! The routes under `/security`.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::FutureExt;
@@ -13,12 +13,13 @@ use serde::de::DeserializeOwned;
 use tracing::info;
 
 use super::{
-    BODY_BYTES_MAX, CERTIFICATE_ROUTE, Comparison, Directory, POLICY_ROUTE, PUBLISH_ROUTE,
+    AgentCount, BODY_BYTES_MAX, CERTIFICATE_ROUTE, Comparison, Directory, POLICY_ROUTE, PUBLISH_ROUTE,
     REQUESTS_PER_SECOND, Renewal, SyncProcess, Version,
 };
 use crate::requests::Audit;
 
-const AGENTS: &str = "master/slaves_connected";
+/// How long a response waits for the number of agents.
+const COUNT_TIMEOUT: Duration = Duration::from_secs(1);
 
 type Outcome = Result<Response, Response>;
 type Handler = fn(Server, Request) -> BoxFuture<'static, Outcome>;
@@ -27,10 +28,19 @@ type Handler = fn(Server, Request) -> BoxFuture<'static, Outcome>;
 struct Server {
     node: Node,
     directory: Arc<Directory>,
+    agent_count: Arc<OnceLock<AgentCount>>,
 }
 
-pub(super) fn install(cx: &mut Context<SyncProcess>, directory: &Arc<Directory>) {
-    let server = Server { node: cx.node().clone(), directory: Arc::clone(directory) };
+pub(super) fn install(
+    cx: &mut Context<SyncProcess>,
+    directory: &Arc<Directory>,
+    agent_count: &Arc<OnceLock<AgentCount>>,
+) {
+    let server = Server {
+        node: cx.node().clone(),
+        directory: Arc::clone(directory),
+        agent_count: Arc::clone(agent_count),
+    };
     let mut serve = |path: &str, help: &'static str, handler: Handler| {
         let server = server.clone();
         cx.serve_with(Route::new(path).help(help).body_bytes_max(BODY_BYTES_MAX), move |request: Request| {
@@ -77,13 +87,17 @@ impl Server {
         if let Some(policy) = theirs.policy.filter(|_| theirs.revision > self.directory.revision()) {
             self.install(policy).await?;
         }
-        let metrics = self.node.metrics().snapshot_of(&[AGENTS], Some(Duration::from_secs(1))).await;
-        let interval = metrics
-            .get(AGENTS)
-            .and_then(|agents| Duration::try_from_secs_f64(agents / REQUESTS_PER_SECOND).ok());
+        let interval = self.interval().await;
         let policy = self.directory.policy_after(theirs.revision);
         let Version { revision, digest } = self.directory.status().policy;
         json(&Comparison { revision, policy, digest: Some(digest), interval })
+    }
+
+    /// Returns the time between a daemon's requests at which all agents together stay within the rate.
+    async fn interval(&self) -> Option<Duration> {
+        let count = self.agent_count.get()?;
+        let agents = self.node.clock().timeout(COUNT_TIMEOUT, count()).await.flatten()?;
+        Duration::try_from_secs_f64(agents as f64 / REQUESTS_PER_SECOND).ok()
     }
 
     async fn renew(self, request: Request) -> Outcome {
