@@ -15,9 +15,8 @@ use mesos_cluster::{
 use tracing::{info, warn};
 
 use crate::authorization;
-use crate::observer::Observer;
 use crate::peers::Peer;
-use crate::process::{AllocatorSlot, MasterProcess, Watched};
+use crate::process::{AllocatorSlot, MasterProcess};
 
 /// The interval between heartbeats on an event stream.
 pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(HEARTBEAT_INTERVAL_SECONDS as u64);
@@ -69,11 +68,7 @@ impl MasterProcess {
                 }
                 self.subscribers.observe(observation);
             }
-            Effect::Reply { request, result } => {
-                if let Some(promise) = self.requests.remove(&request) {
-                    promise.set(result);
-                }
-            }
+            Effect::Reply { request, result } => self.requests.complete(request.0, result),
             // The text includes names chosen by frameworks and agents. Replace control characters to prevent
             // log injection.
             Effect::Log(Level::Info, text) => info!("{}", text.replace(char::is_control, "\u{fffd}")),
@@ -173,28 +168,13 @@ impl MasterProcess {
         let known = || self.cluster.state().agent(&agent)?.peer.pid.parse::<Upid>().ok();
         let Some(pid) = self.peers.watch(connection, &agent, known) else { return };
         cx.link(&pid);
-        if let Some(watched) = self.observers.get(&agent) {
-            if watched.connection == connection {
-                watched.observer.tell(|observer, _cx| observer.reregistered());
-                return;
-            }
-            // The agent reregistered from a different address.
-            watched.observer.terminate();
-            let old = watched.connection;
-            self.peers.unwatch(old, &agent);
+        if let Some(previous) = self.observers.watch(cx, &agent, pid, connection) {
+            self.peers.unwatch(previous, &agent);
         }
-        let offset = self.ping_settings.offset(self.observers.len());
-        let observer = Observer::new(agent.clone(), pid, cx.pid(), self.ping_settings, offset);
-        self.observers.insert(agent, Watched { observer: cx.node().spawn(observer), connection });
     }
 
     fn forget_agent(&mut self, agent: &AgentId, connection: ConnectionId) {
-        if let Some(watched) = self.observers.get(agent)
-            && watched.connection == connection
-        {
-            watched.observer.terminate();
-            self.observers.remove(agent);
-        }
+        self.observers.forget(agent, connection);
         self.peers.unwatch(connection, agent);
     }
 }

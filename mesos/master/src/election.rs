@@ -1,7 +1,5 @@
 //! Leader election and the handling of leadership changes.
 
-use std::sync::Arc;
-
 use libprocess::Context;
 use mesos_api::v1::MasterInfo;
 use mesos_coordination::{Candidacy, Detected};
@@ -22,7 +20,7 @@ impl MasterProcess {
 
     /// Returns whether this master is the leader.
     fn is_leader(&self) -> bool {
-        self.leader.as_ref().is_some_and(|leader| leader.id == self.identity.info.id)
+        self.views.leader().is_some_and(|leader| leader.id == self.identity.info.id)
     }
 
     fn candidacy(&mut self, cx: &mut Context<Self>, candidacy: Candidacy) {
@@ -50,9 +48,8 @@ impl MasterProcess {
         let own = &self.identity.info;
         let leader = leader.filter(|leader| leader.id == own.id || leader.pid != own.pid);
         let was_leader = self.is_leader();
-        self.leader = leader.map(Arc::new);
-        self.view = None;
-        match (&self.leader, was_leader, self.is_leader()) {
+        self.views.set_leader(leader);
+        match (self.views.leader(), was_leader, self.is_leader()) {
             // The in-memory state is now stale. The master must restart to contend again with clean state.
             (Some(leader), true, false) => {
                 let reason = format!("lost leadership to {}", leader.pid());

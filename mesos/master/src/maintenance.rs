@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use libprocess::http::Request;
-use libprocess::{Context, Future, Pid, Promise};
+use libprocess::{Context, Future, Pid};
 use mesos_access::{Action, Object};
 use mesos_allocation::Input;
 use mesos_api::v1::allocator::InverseOfferStatus;
@@ -84,23 +84,11 @@ async fn statuses(master: &Pid<MasterProcess>) -> Result<Statuses, Rejection> {
 
 impl MasterProcess {
     fn inverse_offer_statuses(&mut self, _cx: &mut Context<Self>) -> Future<Statuses> {
-        let token = self.next_request;
-        self.next_request += 1;
-        let promise = Promise::new();
-        let future = promise.future();
+        self.status_requests.forget_canceled();
+        let (token, statuses) = self.status_requests.expect();
         if let AllocatorSlot::Started(allocator) = &self.allocator {
-            // Drop canceled requests.
-            self.status_requests.retain(|_, waiting: &mut Promise<Statuses>| !waiting.discard_requested());
-            self.status_requests.insert(token, promise);
             allocator.apply(Input::GetInverseOfferStatuses { token });
         }
-        future
-    }
-
-    /// Completes the request with this token.
-    pub(crate) fn inverse_offer_statuses_received(&mut self, token: u64, statuses: Statuses) {
-        if let Some(promise) = self.status_requests.remove(&token) {
-            promise.set(statuses);
-        }
+        statuses
     }
 }

@@ -1,6 +1,5 @@
 //! The handle to a running master.
 
-use std::collections::{HashMap, VecDeque};
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -26,14 +25,18 @@ use crate::flags::Flags;
 use crate::in_order::InOrder;
 use crate::metrics::{Metrics, connected_agents};
 use crate::observer::PingSettings;
+use crate::observers::Observers;
 use crate::peers::Peers;
 use crate::process::{AllocatorSlot, MASTER_ID, MasterProcess};
 use crate::reachability::Reachability;
 use crate::renderer::StateRenderer;
+use crate::replies::Replies;
 use crate::reregistration::Decoders;
+use crate::steps::Steps;
 use crate::subscribers::Subscribers;
 use crate::throttle::Throttle;
 use crate::view::Identity;
+use crate::views::Views;
 
 /// A running master.
 ///
@@ -126,16 +129,14 @@ impl Master {
             clients: Clients::new(authenticator),
             throttle: Throttle::new(node.clock(), flags.rate_limits()),
             subscribers: Subscribers::default(),
-            observers: HashMap::new(),
-            ping_settings: PingSettings {
+            observers: Observers::new(PingSettings {
                 timeout: flags.agent_ping_timeout,
                 timeouts_max: flags.max_agent_ping_timeouts,
-            },
+            }),
             allocator: AllocatorSlot::Waiting(allocator, seed),
             decoders: Decoders::default(),
             whitelist: None,
             election,
-            leader: None,
             registrar,
             registry_results: InOrder::default(),
             authorizer,
@@ -148,16 +149,11 @@ impl Master {
             },
             metrics: Metrics::default(),
             history: None,
-            requests: HashMap::new(),
-            status_requests: HashMap::new(),
-            next_request: 0,
-            elected_time: None,
+            requests: Replies::default(),
+            status_requests: Replies::default(),
             stream_bytes_max,
-            view: None,
-            view_version: 0,
-            effects: Vec::new(),
-            pending_inputs: VecDeque::new(),
-            stepping: false,
+            views: Views::default(),
+            steps: Steps::default(),
             terminated: Some(promise),
             identity: Arc::new(Identity {
                 info: info.clone(),

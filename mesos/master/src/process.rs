@@ -1,6 +1,5 @@
 //! The actor that wraps the cluster model.
 
-use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 use libprocess::Logging;
@@ -8,16 +7,12 @@ use libprocess::http::Client;
 use libprocess::{Context, Future, Pid, Process, Promise, Upid};
 use mesos_access::Subject;
 use mesos_allocator::{Allocator, Output};
-use mesos_api::v1::{AgentId, MasterInfo};
 use mesos_auth::Authorizer;
-use mesos_cluster::{
-    Cluster, ConnectionId, Effect, Input, OperatorAction, OperatorError, Registry, RequestId,
-};
+use mesos_cluster::{Cluster, ConnectionId, Input, OperatorAction, OperatorError, Registry, RequestId};
 use mesos_coordination::Election;
 use mesos_daemon::files::Files;
 use mesos_daemon::history::History;
 use mesos_registrar::Registrar;
-use stout::Time;
 use tracing::info;
 
 use crate::clients::Clients;
@@ -25,20 +20,20 @@ use crate::components::StartAllocator;
 use crate::in_order::InOrder;
 use crate::maintenance::Statuses;
 use crate::metrics::{HISTORY_METRICS, Metrics};
-use crate::observer::{Observer, PingSettings};
+use crate::observers::Observers;
 use crate::peers::Peers;
 use crate::reachability::Reachability;
+use crate::replies::Replies;
 use crate::reregistration::Decoders;
+use crate::steps::Steps;
 use crate::subscribers::Subscribers;
 use crate::throttle::Throttle;
 use crate::view::{Identity, View};
+use crate::views::Views;
 use crate::whitelist::Whitelist;
 
 /// The process ID of the master actor.
 pub(crate) const MASTER_ID: &str = "master";
-
-/// The capacity of the effect buffer that is retained between steps.
-const EFFECTS_KEPT: usize = 256;
 
 /// The master actor. It owns the cluster model, feeds it inputs and performs its effects.
 pub(crate) struct MasterProcess {
@@ -49,17 +44,13 @@ pub(crate) struct MasterProcess {
     pub(crate) clients: Clients,
     pub(crate) throttle: Throttle,
     pub(crate) subscribers: Subscribers,
-    /// The observer and the connection of each agent.
-    pub(crate) observers: HashMap<AgentId, Watched>,
-    pub(crate) ping_settings: PingSettings,
+    pub(crate) observers: Observers,
     pub(crate) allocator: AllocatorSlot,
     /// The actors that decode agents' reregistration messages.
     pub(crate) decoders: Decoders,
     /// The actor that reloads the whitelist, if one is configured.
     pub(crate) whitelist: Option<Pid<Whitelist>>,
     pub(crate) election: Election,
-    /// The current leader, if known.
-    pub(crate) leader: Option<Arc<MasterInfo>>,
     pub(crate) registrar: Registrar,
     /// The results of registry writes. The model must apply them in the order in which they were stored.
     pub(crate) registry_results: InOrder<Input>,
@@ -73,21 +64,12 @@ pub(crate) struct MasterProcess {
     /// The metrics history. Set once the master has started.
     pub(crate) history: Option<History>,
     /// The operator requests in flight.
-    pub(crate) requests: HashMap<RequestId, Promise<Result<(), OperatorError>>>,
+    pub(crate) requests: Replies<Result<(), OperatorError>>,
     /// The requests waiting for inverse offer statuses from the allocator.
-    pub(crate) status_requests: HashMap<u64, Promise<Statuses>>,
-    pub(crate) next_request: u64,
-    pub(crate) elected_time: Option<Time>,
+    pub(crate) status_requests: Replies<Statuses>,
     pub(crate) stream_bytes_max: usize,
-    /// The cached view for read requests. Any change invalidates it.
-    pub(crate) view: Option<Arc<View>>,
-    /// The version of the most recent view.
-    pub(crate) view_version: u64,
-    /// The inputs that were queued while effects were being performed.
-    pub(crate) pending_inputs: VecDeque<Input>,
-    /// A buffer that is reused across steps and empty between them.
-    pub(crate) effects: Vec<Effect>,
-    pub(crate) stepping: bool,
+    pub(crate) views: Views,
+    pub(crate) steps: Steps,
     /// Completed when the master terminates.
     pub(crate) terminated: Option<Promise<()>>,
 }
@@ -99,12 +81,6 @@ pub(crate) enum AllocatorSlot {
     Started(Arc<dyn Allocator>),
     /// A placeholder used while the allocator starts.
     Empty,
-}
-
-/// A watched agent.
-pub(crate) struct Watched {
-    pub(crate) observer: Pid<Observer>,
-    pub(crate) connection: ConnectionId,
 }
 
 impl Process for MasterProcess {
@@ -137,12 +113,7 @@ impl Process for MasterProcess {
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        // Sort instead of using hash order, to keep simulations deterministic.
-        let mut observers: Vec<_> = self.observers.iter().collect();
-        observers.sort_unstable_by_key(|(agent, _)| *agent);
-        for (_, watched) in observers {
-            watched.observer.terminate();
-        }
+        self.observers.terminate();
         if let Some(whitelist) = &self.whitelist {
             whitelist.terminate();
         }
@@ -154,7 +125,7 @@ impl Process for MasterProcess {
             history.stop();
         }
         if let Some(terminated) = self.terminated.take() {
-            if self.stepping {
+            if self.steps.is_running() {
                 terminated.fail("failed while processing an event; see the log for details");
             } else {
                 terminated.set(());
@@ -168,13 +139,9 @@ impl MasterProcess {
     ///
     /// If an effect completes synchronously, the input that it produces is queued and applied afterward.
     pub(crate) fn step(&mut self, cx: &mut Context<Self>, input: Input) {
-        self.pending_inputs.push_back(input);
-        if std::mem::replace(&mut self.stepping, true) {
-            return;
-        }
-        let mut effects = std::mem::take(&mut self.effects);
-        while let Some(input) = self.pending_inputs.pop_front() {
-            self.view = None;
+        let Some(mut effects) = self.steps.begin(input) else { return };
+        while let Some(input) = self.steps.next_input() {
+            self.views.invalidate();
             self.metrics.frameworks.record_input(&self.cluster, &input);
             self.cluster.observe_reported_tasks(self.subscribers.is_any_open());
             self.cluster.apply(input, cx.now(), &mut effects);
@@ -183,9 +150,7 @@ impl MasterProcess {
                 self.perform(cx, effect);
             }
         }
-        effects.shrink_to(EFFECTS_KEPT);
-        self.effects = effects;
-        self.stepping = false;
+        self.steps.end(effects);
         self.peers.forget_released(|it| self.cluster.is_registering(it));
         self.metrics.count(self.cluster.counters());
         self.metrics.frameworks.record_tasks(&mut self.cluster);
@@ -213,7 +178,7 @@ impl MasterProcess {
     fn handle_allocator_output(&mut self, cx: &mut Context<Self>, output: Output) {
         match output {
             Output::InverseOfferStatuses { token, statuses } => {
-                self.inverse_offer_statuses_received(token, statuses)
+                self.status_requests.complete(token, statuses);
             }
             decision => self.step(cx, Input::Allocation(decision)),
         }
@@ -221,14 +186,7 @@ impl MasterProcess {
 
     /// Returns the current view, creating it if necessary.
     pub(crate) fn view(&mut self) -> Arc<View> {
-        let view = self.view.take().unwrap_or_else(|| {
-            self.view_version += 1;
-            let (identity, snapshot) = (Arc::clone(&self.identity), self.cluster.snapshot());
-            let (leader, version) = (self.leader.clone(), self.view_version);
-            Arc::new(View::new(identity, version, leader, self.elected_time, snapshot))
-        });
-        self.view = Some(Arc::clone(&view));
-        view
+        self.views.current(&self.identity, &self.cluster)
     }
 
     /// Submits an operator action to the model.
@@ -250,13 +208,9 @@ impl MasterProcess {
         if !self.cluster.is_recovered() {
             return Future::ready(Err(OperatorError::Unavailable(NOT_RECOVERED.to_owned())));
         }
-        let request = RequestId(self.next_request);
-        self.next_request += 1;
-        let promise = Promise::new();
-        let future = promise.future();
-        self.requests.insert(request, promise);
-        self.step(cx, input(request));
-        future
+        let (token, reply) = self.requests.expect();
+        self.step(cx, input(RequestId(token)));
+        reply
     }
 
     /// Terminates the master and reports `reason` to its owner.
@@ -268,7 +222,7 @@ impl MasterProcess {
     }
 
     pub(crate) fn recovered(&mut self, cx: &mut Context<Self>, registry: Registry) {
-        self.elected_time = Some(cx.now());
+        self.views.set_elected_time(cx.now());
         info!("recovered the registry; serving as the leading master");
         self.step(cx, Input::Recovered(Box::new(registry)));
     }
@@ -276,9 +230,9 @@ impl MasterProcess {
     /// Notifies the observers of a connection whether their agent is still connected.
     fn notify_observers(&self, connection: ConnectionId) {
         for agent in self.peers.watched(connection) {
-            let Some(watched) = self.observers.get(agent) else { continue };
+            let Some(observer) = self.observers.get(agent) else { continue };
             let connected = self.cluster.state().agent(agent).is_some_and(|agent| agent.is_connected());
-            watched.observer.tell(move |observer, _cx| observer.link_broke(connected));
+            observer.tell(move |observer, _cx| observer.link_broke(connected));
         }
     }
 }

@@ -88,8 +88,8 @@ impl MasterProcess {
         // Messages on the old connection may be lost. Until the agent has reregistered, which reconciles its
         // state, pings ask it to do so.
         let Some(connection) = self.peers.find(agent) else { return };
-        for watched in self.peers.watched(connection).filter_map(|id| self.observers.get(id)) {
-            watched.observer.tell(|observer, _cx| observer.request_reregistration());
+        for observer in self.peers.watched(connection).filter_map(|id| self.observers.get(id)) {
+            observer.tell(|observer, _cx| observer.request_reregistration());
         }
     }
 

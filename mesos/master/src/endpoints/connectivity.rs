@@ -14,7 +14,7 @@ pub(crate) async fn leader(master: Pid<MasterProcess>, request: Request) -> Resu
     gate::require_get(&request)?;
     let report = gate::ask(&master, |master, _cx| {
         let own = &master.identity.info;
-        LeaderReport::new(&own.id, own.pid(), master.leader.as_ref().map(|leader| leader.pid()))
+        LeaderReport::new(&own.id, own.pid(), master.views.leader().map(|leader| leader.pid()))
     });
     Ok(Response::json(state_json::to_vec(&report.await?)))
 }
