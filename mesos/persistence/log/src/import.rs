@@ -14,6 +14,7 @@ use mesos_api::internal::log as proto;
 use mesos_api::internal::log::record;
 use mesos_api::protobuf;
 use mesos_paxos::{Action, Change, Metadata, Status};
+use stout::error::chain;
 use tempfile::TempDir;
 use tracing::info;
 
@@ -77,7 +78,7 @@ pub(crate) fn preview(directory: &Path) -> Result<Option<TempDir>, StorageError>
 /// Returns a description of the problem.
 pub fn check_leveldb(directory: &Path) -> Result<(), String> {
     let exists =
-        must_be_unused(directory).and_then(|()| has_leveldb(directory)).map_err(|error| error.to_string())?;
+        must_be_unused(directory).and_then(|()| has_leveldb(directory)).map_err(|error| chain(&error))?;
     if exists { leveldb::read(&Directory::new(directory)).map(drop) } else { Ok(()) }
 }
 
@@ -140,15 +141,14 @@ fn belongs(path: &Path) -> bool {
 fn convert(directory: &Path, work: &Path) -> Result<usize, String> {
     let entries = leveldb::read(&Directory::new(directory))?;
     fs::create_dir_all(work).map_err(|error| error.to_string())?;
-    let mut storage =
-        Storage::open_single(Arc::new(Directory::new(work))).map_err(|error| error.to_string())?;
+    let mut storage = Storage::open_single(Arc::new(Directory::new(work))).map_err(|error| chain(&error))?;
     let (mut count, mut changes) = (0, Vec::new());
     for (key, value) in entries.into_pairs() {
         let key = String::from_utf8_lossy(&key).into_owned();
         push(&value, &mut changes).map_err(|reason| format!("failed to read record '{key}': {reason}"))?;
         count += 1;
         if changes.len() >= CHUNK {
-            storage.store(&changes).map_err(|error| error.to_string())?;
+            storage.store(&changes).map_err(|error| chain(&error))?;
             changes.clear();
         }
     }
@@ -156,7 +156,7 @@ fn convert(directory: &Path, work: &Path) -> Result<usize, String> {
         // The LevelDB exists but is empty.
         changes.push(Change::Metadata(Metadata::default()));
     }
-    storage.store(&changes).and_then(|()| storage.sync()).map_err(|error| error.to_string())?;
+    storage.store(&changes).and_then(|()| storage.sync()).map_err(|error| chain(&error))?;
     Ok(count)
 }
 

@@ -101,7 +101,7 @@ impl Engine {
                 Job::Read { range, entries } => {
                     let (read, failed) = match self.read(range) {
                         Ok(read) => (read, None),
-                        Err(error) => (Err(error.to_string()), Some(error)),
+                        Err(error) => (Err(stout::error::chain(&error)), Some(error)),
                     };
                     responses.push(Box::new(|_, _| match read {
                         Ok(read) => entries.set(read),

@@ -14,7 +14,7 @@ use crate::{Variable, Version};
 pub(super) enum BadEntry {
     #[error("invalid state entry at log position {position}: {reason}")]
     Malformed { position: u64, reason: String },
-    #[error("failed to apply the diff for '{name}' at log position {position}")]
+    #[error("failed to apply the diff for '{name}' at log position {position}: {source}")]
     Diff { position: u64, name: String, source: BadDiff },
 }
 
