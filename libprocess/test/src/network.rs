@@ -8,6 +8,8 @@
 //!
 //! When a connection breaks, a prefix of the messages in flight may still arrive, even after messages sent on
 //! the next connection.
+//!
+//! It carries messages, not bytes: framing has its own tests, and a simulated message costs only a copy.
 
 mod connection;
 mod cuts;

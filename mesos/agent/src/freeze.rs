@@ -1,4 +1,7 @@
 //! Freezes the containers that use a volume while it is copied.
+//!
+//! A helper process holds the freeze, so that it ends without the agent. A snapshot counts only if that
+//! helper reports that the freeze lasted.
 
 use std::sync::Arc;
 

@@ -1,4 +1,9 @@
 //! Quotas and their unsatisfied guarantees.
+//!
+//! Only top-level roles have guarantees, while limits apply to subtrees. A guarantee from `SET_QUOTA` counts
+//! the role's own allocation, as in Mesos 1.5. One from `UPDATE_QUOTA` also counts its descendants, as in
+//! later versions. A nested guarantee could only be a part of its parent's, and Mesos rejects it too. No
+//! headroom is kept for resources that limits make unreachable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;

@@ -2,6 +2,9 @@
 //!
 //! The master offers freed resources to any role. The server therefore declines them for all its other instances, until
 //! the offer reaches the owner. It cannot keep them from other frameworks.
+//!
+//! Room is not kept by a reservation, because that would need a permission, could outlive its job, and does
+//! not exist for role `*`.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

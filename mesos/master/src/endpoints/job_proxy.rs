@@ -1,4 +1,8 @@
 //! `/job-reads` and `/job-actions`: relay the web UI's requests to a trusted job server.
+//!
+//! The relay gives the web UI one origin and one login. The master decides whom to trust from its own flags
+//! and from authenticated principals, never from a framework's claim, and forces the type of each relayed
+//! response.
 
 use std::time::Duration;
 

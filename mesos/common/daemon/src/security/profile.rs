@@ -1,4 +1,7 @@
 //! The flag values that `--profile=secure` sets on both daemons.
+//!
+//! The profile is only a set of flag values, applied before the flags are parsed. Each protection thus has
+//! one implementation, and `mesos security check` needs little more than `/flags`.
 
 use std::path::Path;
 
