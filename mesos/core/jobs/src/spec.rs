@@ -58,75 +58,88 @@ pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Spec {
-    /// The unique name.
+    /// Up to 63 letters, digits, `-` and `_`. It must differ from the names of other jobs in more than case.
     pub name: String,
-    /// The set of defaults: 1, or 2, under which images run as under Docker.
+    /// The set of defaults: 1, which is the default, or 2, under which images run as under Docker. `mesos job
+    /// plan` reports what edition 2 would change.
     #[serde(skip_serializing_if = "is_default")]
     pub edition: Edition,
-    /// When instances run.
+    /// When instances run. To change it, purge the job.
     #[serde(deserialize_with = "any_case")]
     pub kind: Kind,
     /// The number of instances.
     pub count: u32,
-    /// Whether applying the file keeps the count of an existing job.
+    /// Whether applying the file keeps the current count, as set by `mesos job scale`. `count` then applies
+    /// only to a new job.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub keep_count: bool,
     /// Whether a batch job runs only on request, and not when it is applied.
     #[serde(skip_serializing_if = "is_default")]
     pub manual: bool,
-    /// A shell command.
+    /// A shell command. Defaults to the image's command.
     pub command: Option<String>,
     /// A program and its arguments, as an alternative to `command`.
     pub args: Vec<String>,
-    /// The arguments that follow the image's entrypoint, as another alternative.
+    /// The arguments that follow the image's entrypoint, as with `docker run`. This is another alternative to
+    /// `command`.
     #[serde(skip_serializing_if = "is_default")]
     pub entrypoint_args: Vec<String>,
     /// Whether `${NAME}` stands for a variable in the arguments and in `env`.
     #[serde(skip_serializing_if = "is_default")]
     pub expand: bool,
-    /// A container image.
+    /// A Docker or OCI image.
     pub image: Option<String>,
-    /// The name of a stored secret with the credentials for the registries of the job's images.
+    /// The name of a stored secret with the credentials for the registries of the job's images. Needs edition
+    /// 2.
     #[serde(skip_serializing_if = "is_default")]
     pub image_credentials: Option<String>,
-    /// The user of the processes in images, in which case `user` only owns the job.
+    /// The user of the processes in images, in which case `user` only owns the job: `true` for the image's
+    /// `USER`, or `USER[:GROUP]` with names in the image or IDs. Defaults to `true` in a job without `user`.
+    /// Needs edition 2.
     #[serde(skip_serializing_if = "is_default")]
     pub image_user: Option<ImageUser>,
-    /// A replacement for the image's stop signal.
+    /// The signal that asks the program to stop, such as `SIGQUIT`. Defaults to the image's. Needs edition 2.
     #[serde(skip_serializing_if = "is_default")]
     pub stop_signal: Option<String>,
-    /// A replacement for the image's directory. A relative path is in the sandbox.
+    /// The program's directory. Defaults to the image's, or `/`. A relative path is in the sandbox, so `"."`
+    /// is where `uris` are. Needs edition 2.
     #[serde(skip_serializing_if = "is_default")]
     pub working_dir: Option<String>,
-    /// The user that tasks run as. Defaults to the framework's.
+    /// The Unix user that tasks run as, which overrides an image's `USER`. Defaults to the job server's
+    /// `--default_user`.
     pub user: Option<String>,
     /// The role whose resources the job uses.
     pub role: String,
-    /// Waiting instances with a higher number are placed first. No task is preempted.
+    /// Waiting instances with a higher number are placed first. No task is preempted. Defaults to 0.
     #[serde(skip_serializing_if = "is_default")]
     pub priority: i32,
     /// Files to fetch into the sandbox.
     pub uris: Vec<String>,
-    /// The maximum run time of a task that is not a service.
+    /// The maximum run time of a batch or scheduled task.
     pub timeout: Option<Interval>,
-    /// The time between SIGTERM and SIGKILL.
+    /// The time between the stop signal and SIGKILL.
     pub kill_grace_period: Interval,
     /// The resources of each instance.
     pub resources: Requests,
-    /// How much an instance may use in a burst.
+    /// How much an instance may use when it bursts above its `resources`.
     pub limits: Limits,
-    /// Environment variables.
+    /// Environment variables. A value is a string, a number or a boolean; in JSON, quote a number whose zeros
+    /// matter. With `command`, a name with other characters than letters, digits and `_` gets a warning,
+    /// because a shell may drop it.
     #[serde(deserialize_with = "values::texts")]
     pub env: BTreeMap<String, String>,
-    /// Environment variables that each run can set.
+    /// Environment variables that each run can set. An entry is the default value, or `{ required = true }`.
     #[serde(skip_serializing_if = "is_default")]
     pub parameters: BTreeMap<String, Parameter>,
     /// Environment variables whose values are never displayed.
     pub secrets: BTreeMap<String, Secret>,
-    /// The network of each instance.
+    /// The network of each instance. Defaults to `host`.
     #[serde(deserialize_with = "any_case", skip_serializing_if = "is_default")]
     pub network: Network,
-    /// Ports by name.
+    /// Ports by name. An entry is a port from the agent's range, 0 for any free one, or a table with `host`,
+    /// `container` and `protocol`. The task receives the number in a variable: `PORT_HTTP` for `ports.http`.
+    /// An instance keeps its port in a new task if that port is free, which it is not while the old task runs
+    /// on the same agent.
     pub ports: BTreeMap<String, Port>,
     /// The volumes of each instance.
     pub volumes: Vec<Volume>,
@@ -139,9 +152,10 @@ pub struct Spec {
     /// The programs that run beside each task.
     #[serde(skip_serializing_if = "is_default")]
     pub sidecars: Vec<Member>,
-    /// The health check.
+    /// The health check. Checks connect to 127.0.0.1, and follow no redirect to another host.
     pub health: Option<Health>,
-    /// The check that decides whether a healthy task gets clients.
+    /// A second check. While it fails, the task keeps running, but leaves discovery and does not count as
+    /// healthy.
     #[serde(skip_serializing_if = "is_default")]
     pub readiness: Option<Readiness>,
     /// The selection of agents.
@@ -400,9 +414,9 @@ pub struct Limits {
 pub struct Secret {
     /// The secret itself.
     pub value: Option<String>,
-    /// A name for the agent's secret resolver.
+    /// Instead of `value`: the name of a stored secret, or a name for the agent's secret resolver.
     pub reference: Option<String>,
-    /// A key within the reference.
+    /// For a secret resolver: a key within the reference.
     pub key: Option<String>,
 }
 
@@ -411,11 +425,14 @@ pub struct Secret {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Placement {
-    /// The attributes that an agent must have.
+    /// The values that an agent's attributes must have, written as strings. A name is that of a text or
+    /// scalar attribute, or `hostname`, `zone` or `region`.
     pub attributes: BTreeMap<String, String>,
-    /// An attribute over whose values the instances are spread. They are always spread over agents.
+    /// The attribute over which to spread the tasks; they are always spread over agents. With `zone`, a new
+    /// task goes to the zone that has the fewest tasks of this job, and agents without a zone are not used.
+    /// An even spread is not guaranteed: the server waits at most 2s for an offer from a better agent.
     pub spread: Option<String>,
-    /// The maximum number of tasks on one agent.
+    /// A hard limit of tasks on one agent.
     pub max_per_agent: Option<u32>,
 }
 
@@ -424,13 +441,15 @@ pub struct Placement {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Restart {
-    /// The number of consecutive restarts. Unlimited by default for a service, and otherwise 0.
+    /// The number of consecutive restarts of an instance. Unlimited by default for a service, and otherwise
+    /// 0.
     pub retries: Option<u32>,
-    /// The first delay, which doubles with each failure.
+    /// The wait before a restart. It doubles with each failure, up to `max_delay`, and is reset when a
+    /// service's task has been healthy for a minute.
     pub delay: Interval,
     /// The longest delay.
     pub max_delay: Interval,
-    /// How long to wait for a task on an unreachable agent before it is replaced.
+    /// How long to wait for a task on an unreachable agent before it is replaced. Defaults to 0s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreachable_delay: Option<Interval>,
 }
@@ -451,27 +470,32 @@ impl Default for Restart {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Update {
-    /// The number of instances that are replaced at a time.
+    /// The number of instances that are replaced at a time. Defaults to a quarter of `count`, rounded up.
     pub parallel: Option<u32>,
-    /// The number of healthy instances below which no task is stopped.
+    /// An update never takes the job below this many healthy instances. Defaults to `count` minus `parallel`.
     pub min_healthy: Option<u32>,
     /// How long a new task must be healthy before it replaces the old one.
     pub healthy_for: Interval,
-    /// The time between a task's removal from discovery and SIGTERM.
+    /// The time between a task's removal from discovery and its stop signal. Make it longer than your clients
+    /// cache endpoints.
     pub drain_delay: Interval,
-    /// The number of failed tasks at which the rollout fails.
+    /// The rollout fails after this many failed tasks.
     pub max_failures: u32,
-    /// The time without progress after which the rollout fails.
+    /// The rollout fails if no further instance becomes healthy for this long.
     pub timeout: Interval,
-    /// Whether a failed rollout restores the last stable version.
+    /// Whether a failed rollout restores the last version that succeeded. If `false`, the rollout stops, and
+    /// the old tasks that it has not replaced keep running.
     pub auto_rollback: bool,
-    /// The number of instances that try a new version before the others get it.
+    /// The number of instances that try a new version before the others get it. Defaults to 0.
     #[serde(skip_serializing_if = "is_default")]
     pub canaries: u32,
-    /// How the canaries are promoted.
+    /// How the canaries are promoted. Defaults to `manual`.
     #[serde(deserialize_with = "any_case", skip_serializing_if = "is_default")]
     pub promote: Promotion,
-    /// Whether an instance's old task always ends before its new one starts.
+    /// Whether an instance's old task always ends before its new one starts, also when it moves to another
+    /// agent. It applies if either version has it, so it also holds in a rollback. A task on a disconnected
+    /// or deactivated agent is not updated until that agent is active again, or you migrate the task. A task
+    /// on an unreachable agent may still run, so set a long `restart.unreachable_delay` too.
     #[serde(skip_serializing_if = "is_default")]
     pub stop_first: bool,
 }
@@ -498,9 +522,9 @@ impl Default for Update {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Promotion {
-    /// An operator does.
+    /// An operator runs `mesos job promote`.
     #[default]
     Manual,
-    /// It continues once they have been healthy for long enough.
+    /// The rollout continues once the canaries have been healthy for long enough.
     Auto,
 }

@@ -1,6 +1,7 @@
 //! Documentation pages generated from the code.
 
 mod coverage;
+mod job_file;
 mod monitoring;
 mod reconfiguration;
 mod reference;
@@ -27,6 +28,7 @@ pub fn pages() -> Vec<(&'static str, String)> {
             "mesos/docs/job-server-flags.md",
             flags("Job server", "job serve", &stout::flags::docs_table::<mesos_job_server::Flags>()),
         ),
+        ("mesos/docs/job-file-reference.md", job_file::page()),
         ("mesos/docs/agent-reconfiguration.md", reconfiguration::page()),
         ("mesos/docs/monitoring.md", monitoring::page()),
         ("mesos/docs/api-coverage.md", coverage::page()),

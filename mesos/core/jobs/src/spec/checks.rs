@@ -12,19 +12,19 @@ use super::{Interval, Program, Spec, is_default, values};
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Health {
-    /// The name of a port to connect to.
+    /// The name of a port. Without `path`, the check is a TCP connection to it.
     pub port: Option<String>,
     /// An HTTP path to request on that port.
     pub path: Option<String>,
-    /// Whether that request uses HTTPS.
+    /// Whether that request uses HTTPS. The certificate is not verified.
     #[serde(skip_serializing_if = "is_default")]
     pub https: bool,
-    /// Its headers.
+    /// The headers of that request. Values of headers such as `Authorization` are masked like secrets.
     #[serde(deserialize_with = "values::texts", skip_serializing_if = "is_default")]
     pub headers: BTreeMap<String, String>,
     /// A shell command, as an alternative to `port`.
     pub command: Option<String>,
-    /// A program and its arguments, as another alternative.
+    /// A program and its arguments, as another alternative. It needs no shell.
     #[serde(skip_serializing_if = "is_default")]
     pub args: Vec<String>,
     /// The time between checks.
@@ -50,18 +50,18 @@ impl Default for Health {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Readiness {
-    /// The name of a port to connect to.
+    /// The name of a port. Without `path`, the check is a TCP connection to it.
     pub port: Option<String>,
     /// An HTTP path to request on that port.
     pub path: Option<String>,
-    /// Whether that request uses HTTPS.
+    /// Whether that request uses HTTPS. The certificate is not verified.
     pub https: bool,
-    /// Its headers.
+    /// The headers of that request. Values of headers such as `Authorization` are masked like secrets.
     #[serde(deserialize_with = "values::texts")]
     pub headers: BTreeMap<String, String>,
     /// A shell command, as an alternative to `port`.
     pub command: Option<String>,
-    /// A program and its arguments, as another alternative.
+    /// A program and its arguments, as another alternative. It needs no shell.
     #[serde(skip_serializing_if = "is_default")]
     pub args: Vec<String>,
     /// The time between checks.

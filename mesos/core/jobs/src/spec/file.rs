@@ -13,25 +13,28 @@ use super::{Spec, is_default};
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct File {
-    /// The path in the container.
+    /// Where the file appears: in the sandbox, or with an image at an absolute path.
     pub path: String,
-    /// The template.
+    /// Its content, as a template. CRLF becomes LF.
     pub template: Option<String>,
-    /// The name of a file that has the template. The `mesos` command replaces it with `template`.
+    /// Instead of `template`: a file beside the job file. `mesos job` reads it, and sends its content as
+    /// `template`, without a BOM.
     #[serde(default, skip_serializing_if = "is_default")]
     pub source: Option<String>,
-    /// What follows when new endpoints change the file.
+    /// What follows when new endpoints change the file: `restart`, `SIGHUP`, `SIGUSR1`, `SIGUSR2` or
+    /// `nothing`.
     #[serde(default)]
     #[cfg_attr(test, schemars(with = "String"))]
     pub on_change: OnChange,
-    /// What follows when a new version of the job changes the template.
+    /// What follows when you change the template of a service. It has the values and the default of
+    /// `on_change`.
     #[serde(default, skip_serializing_if = "is_default")]
     #[cfg_attr(test, schemars(with = "String"))]
     pub on_edit: OnChange,
     /// Whether the text is the content itself, and no template.
     #[serde(default, skip_serializing_if = "is_default")]
     pub literal: bool,
-    /// Its permissions. Defaults to 0644.
+    /// Its permissions as octal digits, such as `"0600"`. Defaults to `"0644"`. The owner is the job's user.
     #[serde(default, skip_serializing_if = "is_default")]
     pub mode: Option<Mode>,
 }

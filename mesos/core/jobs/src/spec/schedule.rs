@@ -14,18 +14,21 @@ use super::{Interval, any_case, is_default};
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct Schedule {
-    /// A cron expression, optionally with a first field for seconds.
+    /// Five fields as in crontab, six with seconds first, or a name such as `@daily`. A day must match both
+    /// day fields if one starts with `*`, and otherwise either. `mesos job plan` shows the next three runs.
     #[serde(default, skip_serializing_if = "is_default")]
     pub cron: String,
-    /// A fixed interval, as an alternative to `cron`. The times are its multiples since the epoch.
+    /// Instead of `cron`: a fixed interval of whole seconds, such as `"90m"`. Runs are due at its multiples
+    /// since the Unix epoch.
     #[serde(default, skip_serializing_if = "is_default")]
     pub every: Option<Interval>,
-    /// An IANA time zone. Defaults to UTC.
+    /// With `cron`: an IANA name. Defaults to UTC. The rules are built into the binary. A job with a fixed
+    /// time of day runs exactly once on the days when daylight saving time begins or ends.
     pub time_zone: Option<String>,
     /// What happens if the previous run is still active.
     #[serde(default, deserialize_with = "any_case")]
     pub overlap: Overlap,
-    /// What happens to runs that were due while no server was the leader.
+    /// What happens to runs that are more than a minute overdue because no job server was the leader.
     #[serde(default, deserialize_with = "any_case")]
     pub missed: Missed,
 }
@@ -42,7 +45,7 @@ pub enum Overlap {
     Queue,
     /// Cancel the previous run.
     Replace,
-    /// Run both.
+    /// Run up to ten at once.
     Allow,
 }
 

@@ -95,14 +95,22 @@ impl Volume {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 struct Table {
+    /// Where the volume appears: in the sandbox, or with an image at an absolute path.
     path: String,
+    /// Selects a local volume for each instance, named `JOB.INSTANCE.ID`. Its size and role cannot change.
     size: Option<Size>,
+    /// With `size`: identifies the volume. Defaults to `path`, with `.` for each inner `/`.
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<String>,
+    /// Selects a volume from `mesos volumes create` in the job's role. `{instance}` in the name stands for
+    /// the index.
     name: Option<String>,
+    /// Selects a directory of the agent. This needs the `filesystem/linux` isolator.
     host_path: Option<String>,
+    /// Selects an empty directory that a task shares with its init steps and sidecars, and that ends with it.
     #[serde(default, skip_serializing_if = "super::is_default")]
     temporary: bool,
+    /// Whether the volume is mounted read-only. This needs the `filesystem/linux` isolator.
     #[serde(default)]
     read_only: bool,
 }
