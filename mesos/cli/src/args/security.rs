@@ -112,7 +112,7 @@ pub(crate) struct Check {
     pub(crate) list: List,
     #[command(flatten)]
     pub(crate) job_servers: JobServers,
-    /// Directory of the certificate authority, to find changes that no daemon has yet
+    /// Directory of the certificate authority, to find changes that no daemon has yet, and expired agents
     #[arg(long, env = "MESOS_SECURITY_DIR", hide_env_values = true)]
     pub(crate) dir: Option<PathBuf>,
 }

@@ -3,6 +3,10 @@
 use std::collections::BTreeSet;
 
 use libprocess::http::Certificate;
+use openssl::asn1::Asn1Time;
+use openssl::hash::MessageDigest;
+use openssl::pkey::PKey;
+use openssl::x509::X509;
 use serde_json::{Value, json};
 
 use super::fixture::{ADMIN, Node, Secure};
@@ -145,6 +149,28 @@ fn directories_of_format_1_work_unchanged_and_accept_a_policy() {
     secure.fail("security check", &[], "cannot decrypt the stored secrets");
     secure.succeed("secrets set key --file", &[&value]);
     secure.succeed("secrets list", &[]);
+}
+
+#[test]
+fn agent_that_is_absent_with_an_expired_certificate_is_reported() {
+    let Some(mut secure) = Secure::init("--master 127.0.0.1 --agent 127.0.0.1 --agent 127.0.0.2") else {
+        return;
+    };
+    secure.copies = true;
+    secure.start(&[]);
+    secure.succeed("security check", &[]);
+    for agent in ["127.0.0.1", "127.0.0.2"] {
+        let file = format!("security/agents/{agent}/cert.pem");
+        let mut certificate = X509::builder().unwrap();
+        let key = PKey::private_key_from_pem(secure.read("security/ca.key").as_bytes()).unwrap();
+        certificate.set_pubkey(&key).unwrap();
+        certificate.set_not_before(&Asn1Time::from_unix(0).unwrap()).unwrap();
+        certificate.set_not_after(&Asn1Time::from_unix(1).unwrap()).unwrap();
+        certificate.sign(&key, MessageDigest::sha256()).unwrap();
+        std::fs::write(secure.scratch.path().join(file), certificate.build().to_pem().unwrap()).unwrap();
+    }
+    // The running agent has a valid copy.
+    secure.fail("security check", &[], "has expired\n  on:  agent 127.0.0.2\n");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! `mesos security check`: examines the masters, their agents and the named job servers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
@@ -47,6 +47,12 @@ const OWN_EXPIRY: Finding = Finding {
     id: "own-expiry",
     problem: "your own certificate or its CA expires within 30 days",
     fix: "run 'mesos security rotate NAME', and copy the directory",
+};
+
+const EXPIRED: Finding = Finding {
+    id: "expired",
+    problem: "the agent is absent, and its certificate in the authority's directory has expired",
+    fix: "run 'mesos security rotate NAME' and copy the directory, or 'mesos security remove NAME'",
 };
 
 const WRONG_KEY: Finding = Finding {
@@ -221,6 +227,22 @@ fn is_own_certificate_overdue() -> bool {
         .is_some_and(|(own, cas)| CertificateStatus::read(own, cas, None).is_ok_and(|it| it.is_overdue()))
 }
 
+/// Returns the agents that an expired certificate keeps from registering, so that they could not be examined.
+fn expired_agents(directory: &Path, checked: &[Report]) -> Vec<String> {
+    // The directory may have only a policy. If the masters renew certificates, its copies of them mean nothing.
+    let authority = Authority::open(directory).ok().filter(|it| it.delegated_validity().is_none());
+    let Some(authority) = authority else { return Vec::new() };
+    let present: BTreeSet<&str> =
+        checked.iter().filter_map(|report| Some(report.status.as_ref()?.name.as_str())).collect();
+    authority
+        .members()
+        .iter()
+        .filter(|member| member.role == Role::Agent && !present.contains(member.name.as_str()))
+        .filter(|member| authority.certificate_status(member).is_ok_and(|it| it.seconds_left() <= 0))
+        .map(|member| format!("agent {}", member.name))
+        .collect()
+}
+
 /// Prints the findings, and returns whether there are none.
 pub(super) async fn check(Check { list: args, job_servers, dir }: &Check) -> Result<bool> {
     let daemons = futures::stream::iter(daemons(&args.master, job_servers).await?);
@@ -230,7 +252,11 @@ pub(super) async fn check(Check { list: args, job_servers, dir }: &Check) -> Res
         let is_wrong = has_unreadable_secrets(&leader.api).await;
         leader.findings.extend(is_wrong.then_some(WRONG_KEY));
     }
+    let expired = dir.as_deref().map(|directory| expired_agents(directory, &checked)).unwrap_or_default();
     let mut all = BTreeMap::<Finding, Vec<&str>>::new();
+    if !expired.is_empty() {
+        all.insert(EXPIRED, expired.iter().map(String::as_str).collect());
+    }
     for Report { name, findings, status, .. } in &checked {
         findings.iter().for_each(|finding| all.entry(*finding).or_default().push(name));
         if let Some(error) = status.as_ref().and_then(|it| it.error.as_ref()).filter(|_| !findings.is_empty())
