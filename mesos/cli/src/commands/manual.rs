@@ -1,5 +1,8 @@
 //! `mesos completion` and `mesos man`: generate shell completions and man pages.
 
+#[cfg(all(test, unix))]
+mod reference;
+
 use anyhow::Context as _;
 use clap::{Arg, ArgAction, Command, CommandFactory};
 use clap_complete::Shell;
