@@ -80,7 +80,10 @@ def stop(plan: Plan, cluster: Cluster, alive: list[Subject], idle: set[str], tab
     workload.destroy_volumes(cluster, plan.kinds())
 
     def leaked() -> list[str]:
-        return sorted(leaks.holdings(cluster) - idle)
+        added = sorted(leaks.holdings(cluster) - idle)
+        if plan.first_program == plan.programs.tested:
+            return added
+        return [item for item in added if not leaks.NEW_IN_IDLE_AGENT.search(item)]
 
     with suppress(ScenarioFailed):
         wait_until("nothing is left", 60, lambda: not leaked())
