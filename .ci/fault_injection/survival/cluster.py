@@ -189,6 +189,10 @@ class Cluster:
         agents = self._from_leader(self.masters, "/slaves")[1]["slaves"]
         return next((entry for entry in agents if entry["active"]), None)
 
+    def is_job_server_subscribed(self) -> bool:
+        frameworks = self._from_leader(self.masters, "/frameworks")[1]["frameworks"]
+        return any(framework["name"] == "jobs" and framework["connected"] for framework in frameworks)
+
     def task_states(self) -> dict[str, str]:
         """Returns the states of the tasks that the master counts as active, by task ID."""
         frameworks = self._from_leader(self.masters, "/frameworks")[1]["frameworks"]

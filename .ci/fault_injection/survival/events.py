@@ -162,6 +162,8 @@ def restore(cluster: Cluster, _: Programs) -> None:
 
     # Nothing is killed during the wait, so the checks follow it.
     cluster.settle()
+    # The wait begins when the server compares its log with the master, before it subscribes.
+    wait_until("the job server has subscribed", 90, cluster.is_job_server_subscribed)
     wait_until("the job server has stopped waiting for agents", 150, has_stopped_waiting)
 
 
