@@ -115,6 +115,6 @@ RELEASE = [
     long_check("crash-points", ".ci/crash-points"),
     long_check("guest", ".ci/guest"),
     long_check("fuzz", ".ci/fuzz", (*INSTALLED, "nightly")),
-    long_check("package", ".ci/package"),
+    long_check("dist", ".ci/dist"),
     long_check("server", ".ci/server"),
 ]
