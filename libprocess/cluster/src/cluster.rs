@@ -41,7 +41,7 @@ impl Cluster {
             shards: Default::default(),
             awaited: Default::default(),
             outbox: Default::default(),
-            guard: Default::default(),
+            departure: Default::default(),
             refresh: Default::default(),
             refresh_requests: Default::default(),
             unclean_stop: Default::default(),
@@ -53,7 +53,9 @@ impl Cluster {
             }
         };
         node.install_router(ROUTER_ID, router).map_err(Error::Spawn)?;
-        shared.guard.get_or_init(|| node.spawn(Guard(Arc::clone(&shared))).downgrade());
+        node.spawn(Guard(Arc::clone(&shared)));
+        let leaving = Arc::downgrade(&shared);
+        node.add_handover(move |drained| member::hand_over_for_shutdown(leaving.clone(), drained));
         Ok(Self(shared))
     }
 
@@ -151,18 +153,15 @@ impl Cluster {
     /// Hands all shards over to the other members, after their actors have handled the accepted requests and run
     /// `on_stop`. Afterward, this node's asks fail.
     ///
-    /// [`Node::shutdown_gracefully`] also leaves, but rejects requests from its start, so call this first.
+    /// If all members leave at once, the last to begin takes over until the others have delivered their tells.
+    ///
+    /// [`Node::shutdown_gracefully`] also leaves, within its timeout.
     ///
     /// # Errors
     ///
     /// Fails if an actor has not stopped cleanly, a queued tell has failed, or the lease was lost meanwhile. The node has left even then.
     pub async fn leave(&self) -> Result<(), Error> {
-        // If all members leave, nobody is left to take these messages afterward.
-        let failures = self.0.outbox.failures();
-        if self.0.phase.read(|phase| *phase == Phase::Joined) {
-            self.0.outbox.flush(&self.0).await;
-        }
-        member::leave(&self.0, failures).await
+        member::leave(&self.0).await
     }
 
     /// Returns the members that this node knows of, oldest first.

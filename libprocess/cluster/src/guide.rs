@@ -19,7 +19,8 @@
 //!    handlers for [requests](libprocess::remote::Request).
 //! 3. [Join](crate::Cluster::join), and [ask](crate::ClusterPid::ask) any key from any node. An actor gets handles to
 //!    others from its [`Activation`](crate::Activation::keys).
-//! 4. [Leave](crate::Cluster::leave) before the program exits.
+//! 4. [Leave](crate::Cluster::leave) before the program exits. A
+//!    [graceful shutdown](libprocess::Node::shutdown_gracefully) of the node includes that.
 //!
 //! # Who owns a key
 //!
@@ -30,6 +31,7 @@
 //! | Event | What happens | What callers see |
 //! |---|---|---|
 //! | A member joins or leaves | The old owner handles the requests that it has accepted, runs each actor's `on_stop`, and only then gives up the shard. | A delay. |
+//! | All members leave at once | The last to begin takes over the shards until the others have delivered their tells. | Tells that the last handlers and stop hooks send have no receiver. The leave reports them. |
 //! | A member crashes | Its shards move when its lease has expired. `on_stop` does not run. | Requests in flight fail, and [may have run](libprocess::remote::AskError::handler_may_have_run). Later ones wait. |
 //! | A member cannot reach the store | It terminates its actors before the lease can expire, and joins again when it can. | The same. |
 //! | The store is down for more than half of the TTL | All members may stop serving until it is back. | The same. |

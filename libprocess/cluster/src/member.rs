@@ -1,5 +1,6 @@
 //! The task that keeps a node in its cluster, from the join to the leave.
 
+mod departure;
 mod reconciler;
 mod term;
 
@@ -7,8 +8,8 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub(crate) use departure::{Departure, Guard, hand_over_for_shutdown, leave};
 use futures::future::{Either, select};
-use libprocess::{Context, Failure, Process};
 use reconciler::Reconciler;
 pub(crate) use term::Term;
 use tracing::{info, warn};
@@ -16,48 +17,6 @@ use tracing::{info, warn};
 use crate::Error;
 use crate::shared::{Phase, Shared};
 use crate::store::StoreError;
-
-/// Makes the node leave in a graceful shutdown, and stop serving in any other.
-pub(crate) struct Guard(pub(crate) Arc<Shared>);
-
-impl Process for Guard {
-    const ID_PREFIX: &'static str = "cluster";
-
-    async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
-        Ok(leave(&self.0, self.0.outbox.failures()).await?)
-    }
-
-    fn finalize(&mut self, _cx: &mut Context<Self>) {
-        self.0.end(Err(Error::Stopped));
-    }
-}
-
-/// `failures` is the number of tells that had failed when the leave was requested.
-pub(crate) async fn leave(shared: &Shared, failures: u64) -> Result<(), Error> {
-    let before = shared.phase.update(|phase| match phase {
-        Phase::Leaving | Phase::Ended(_) => phase.clone(),
-        _ => std::mem::replace(phase, Phase::Leaving),
-    });
-    if before == Phase::New {
-        shared.end(Ok(()));
-    }
-    shared.refresh.notify_one();
-    let outcome = shared
-        .phase
-        .wait_for(|phase| if let Phase::Ended(outcome) = phase { Some(outcome.clone()) } else { None })
-        .await;
-    match outcome {
-        Err(error @ Error::UncleanLeave(_)) => Err(error),
-        // A node that could not join has nothing to hand over, and one that has left has reported its losses.
-        _ if before.has_ended() => Ok(()),
-        _ => match shared.outbox.undelivered_since(failures) {
-            0 => Ok(()),
-            count => {
-                Err(Error::UncleanLeave(format!("{count} queued tells have failed or were not delivered")))
-            }
-        },
-    }
-}
 
 /// Runs one term after another, until the node leaves or fails to join.
 pub(crate) async fn run(shared: Arc<Shared>) {

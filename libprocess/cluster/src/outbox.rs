@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use libprocess::remote::AskError;
-use libprocess::{Future, Promise, WeakPid};
+use libprocess::{Future, Promise};
 
 use crate::ClusterPid;
 use crate::envelope::Urgency;
@@ -15,6 +15,9 @@ use crate::signal::Signal;
 
 const MESSAGES_MAX: usize = 1 << 16;
 const BYTES_MAX: usize = 64 << 20;
+
+/// Limits the wait for tells that cause further tells, because actors may keep each other busy forever.
+const SETTLE_ROUNDS_MAX: usize = 16;
 
 #[derive(Default)]
 pub(crate) struct Outbox(Signal<State>);
@@ -61,15 +64,7 @@ impl Outbox {
             Ok(is_first)
         })?;
         if is_first {
-            // A graceful shutdown of the node waits for deferred replies before it stops any actor.
-            let (delivered, reply) = Promise::pair();
-            let guard = shared.guard.get().and_then(WeakPid::upgrade);
-            let awaited = guard.map(|guard| guard.ask_future(|_, _| reply));
-            shared.node.clone().run(async move {
-                let _awaited = awaited;
-                shared.outbox.deliver(id).await;
-                delivered.set(());
-            });
+            shared.node.clone().run(async move { shared.outbox.deliver(id).await });
         }
         Ok(())
     }
@@ -143,15 +138,25 @@ impl Outbox {
         self.0.read(|state| state.failures - failures + state.messages as u64)
     }
 
-    /// Waits for as many messages as are queued now, unless none finishes within the stop timeout.
-    pub(crate) async fn flush(&self, shared: &Shared) {
+    /// Waits for as many messages as are queued now. Returns `false` if none finishes within the stop timeout.
+    pub(crate) async fn flush(&self, shared: &Shared) -> bool {
         let (mut finished, queued) = self.0.read(|state| (state.finished, state.messages));
         let target = finished + queued as u64;
         while finished < target {
             let progress = self.0.wait_for(|state| Some(state.finished).filter(|now| *now > finished));
             match shared.node.clock().timeout(shared.settings.stop_timeout, progress).await {
                 Some(now) => finished = now,
-                None => return,
+                None => return false,
+            }
+        }
+        true
+    }
+
+    /// Like [`Outbox::flush`], but also waits for the messages that the handlers queue in turn.
+    pub(crate) async fn settle(&self, shared: &Shared) {
+        for _ in 0..SETTLE_ROUNDS_MAX {
+            if !self.flush(shared).await {
+                return;
             }
         }
     }

@@ -1,11 +1,11 @@
 //! The state that the handles, the router and the tasks of a node share.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, OnceLock};
 
+use libprocess::Node;
 use libprocess::remote::{AskError, RawRequest};
-use libprocess::{Node, WeakPid};
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 
@@ -13,7 +13,7 @@ use crate::Error;
 use crate::builder::Settings;
 use crate::envelope::{self, REFRESH, ROUTED};
 use crate::kind::Kind;
-use crate::member::Guard;
+use crate::member::Departure;
 use crate::outbox::Outbox;
 use crate::placement::{ShardId, shard_of};
 use crate::routes::Routes;
@@ -36,7 +36,7 @@ pub(crate) struct Shared {
     /// The number of [`Awaited`] values.
     pub(crate) awaited: AtomicUsize,
     pub(crate) outbox: Outbox,
-    pub(crate) guard: OnceLock<WeakPid<Guard>>,
+    pub(crate) departure: Signal<Departure>,
     /// Has the node list the store now.
     pub(crate) refresh: Notify,
     /// The other nodes that wait for that.

@@ -3,6 +3,7 @@
 //! | Entry | Value |
 //! |---|---|
 //! | `member-LEASE`, `client-LEASE` | the node's address and its number of shards |
+//! | `leaving-LEASE` | the same, from the start of a node's leave until it has delivered its messages |
 //! | `shard-NUMBER` | the same, of the owner |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,6 +33,10 @@ pub(crate) fn shard_entry_name(shard: ShardId) -> String {
     format!("shard-{shard}")
 }
 
+pub(crate) fn leaving_entry_name(lease: u64) -> String {
+    format!("leaving-{lease:x}")
+}
+
 pub(crate) fn entry_value(address: SocketAddr, shards: ShardId) -> String {
     format!("{address} {shards}")
 }
@@ -59,6 +64,8 @@ pub(crate) struct View {
     /// The members and clients that have this node's number of shards, oldest first.
     pub(crate) nodes: Vec<(Role, Holder)>,
     pub(crate) owners: BTreeMap<ShardId, Holder>,
+    /// The revision at which each leaving node began to leave, by lease.
+    pub(crate) leaving: BTreeMap<u64, u64>,
     /// The oldest entry of a node with another number of shards.
     pub(crate) mismatch: Option<Holder>,
 }
@@ -96,6 +103,7 @@ impl View {
                 }
                 Some(("member", _)) => view.nodes.push((Role::Member, holder)),
                 Some(("client", _)) => view.nodes.push((Role::Client, holder)),
+                Some(("leaving", _)) => _ = view.leaving.insert(holder.lease, holder.revision),
                 Some(("shard", number)) => {
                     view.owners.extend(number.parse().ok().map(|shard| (shard, holder)))
                 }
@@ -114,6 +122,12 @@ impl View {
     /// Returns the entry of the member or client with this lease.
     pub(crate) fn node(&self, lease: u64) -> Option<&Holder> {
         self.nodes.iter().map(|(_, holder)| holder).find(|holder| holder.lease == lease)
+    }
+
+    /// Returns whether another member is not leaving, or began to leave later than the node with this lease.
+    pub(crate) fn has_successor(&self, lease: u64) -> bool {
+        let began = |lease| self.leaving.get(&lease).copied().unwrap_or(u64::MAX);
+        self.nodes.iter().any(|(role, other)| *role == Role::Member && began(other.lease) > began(lease))
     }
 
     pub(crate) fn leases(&self) -> BTreeSet<u64> {
@@ -180,6 +194,14 @@ mod tests {
         assert_eq!(leaving.step(0, 7, Some((1, Holding::Serving))), Some(Step::HandOver));
         assert_eq!(leaving.step(0, 7, Some((1, Holding::HandingOver))), None);
         assert_eq!(leaving.step(0, 7, None), Some(Step::Remove(1)));
+    }
+
+    #[test]
+    fn only_the_member_that_leaves_last_has_no_successor() {
+        let nodes = [("member-1", OWN, 1), ("member-2", OWN, 2), ("client-3", OWN, 3), ("leaving-2", OWN, 2)];
+        assert!(view(&nodes).has_successor(2));
+        let both = view(&[&nodes[..], &[("leaving-1", OWN, 1)]].concat());
+        assert_eq!([1, 2].map(|lease| both.has_successor(lease)), [false, true]);
     }
 
     #[test]

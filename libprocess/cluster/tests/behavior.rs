@@ -31,6 +31,8 @@ enum Do {
     Tick,
     /// Tells the key, and then asks it.
     TellAndAsk(String),
+    /// Tells the first key to do the same with the rest. The last key appends.
+    Pass(Vec<String>),
     Hang,
     Pad(String),
 }
@@ -108,6 +110,12 @@ impl List {
                 cx.node().clock().sleep(Duration::from_millis(20)).await.unwrap();
                 return other.ask(&Do::Append(0)).await.unwrap();
             }
+            Do::Pass(keys) => match keys.split_first() {
+                Some((next, rest)) => {
+                    self.activation.keys("lists").get(next).try_tell(&Do::Pass(rest.to_vec())).unwrap()
+                }
+                None => self.items.push(0),
+            },
             Do::Hang => {
                 self.records.lock().hanging += 1;
                 let _hanging = Hanging(Arc::clone(&self.records));
@@ -203,6 +211,11 @@ impl<'a> Fixture<'a> {
         self.sim.crash(id);
         let address = self.sim.address(id);
         self.records.lock().running.retain(|_, node| *node != address);
+    }
+
+    /// The result says whether nothing was abandoned.
+    fn shut_down(&self, id: NodeId) -> impl Future<Output = bool> + use<> {
+        self.sim.get(id).unwrap().shutdown_gracefully(LIMIT)
     }
 
     fn key_on(&self, cluster: &Cluster, id: NodeId) -> String {
@@ -376,6 +389,98 @@ fn graceful_shutdown_of_a_node_hands_its_state_over() {
         assert_eq!(fixture.wait(list.ask_timeout(TTL / 2, &Do::Append(2))).map(|items| items.len()), Ok(2));
         assert_ne!(fixture.wait(stopped), Ok(false));
     });
+}
+
+#[test]
+fn nodes_that_stop_together_deliver_their_tells_to_each_other() {
+    check(0..16, |sim| {
+        let (uses_leave, has_survivor) = (sim.seed() & 1 == 0, sim.seed() & 2 == 0);
+        let mut fixture = Fixture::new(sim);
+        let survivor = has_survivor.then(|| fixture.member());
+        let [first, second, third] = fixture.members();
+        let owned = [&first, &second, &third].map(|(id, cluster)| fixture.key_on(cluster, *id));
+        let nodes = [first, second, third, fixture.client()];
+        for (sender, (_, cluster)) in nodes.iter().enumerate() {
+            for (index, key) in owned.iter().enumerate() {
+                let path = vec![owned[(index + 1) % 3].clone(), owned[(index + 2) % 3].clone()];
+                let list = cluster.keys("lists").get(key);
+                (0..10 * sender).for_each(|_| list.try_tell(&Do::Pass(path.clone())).unwrap());
+            }
+        }
+        let stops = nodes.iter().map(|(id, cluster)| {
+            if uses_leave {
+                cluster.leave().map(|outcome| outcome.is_ok()).boxed_local()
+            } else {
+                fixture.shut_down(*id).boxed_local()
+            }
+        });
+        let stops = futures::future::join_all(stops);
+        assert_eq!(fixture.sim.wait(3 * TTL, stops), Some(vec![true; 4]));
+        if let Some((_, survivor)) = survivor {
+            fixture.wait(survivor.leave()).unwrap();
+        }
+        assert_eq!(owned.map(|key| fixture.records.lock().saved[&key].len()), [60; 3]);
+    });
+}
+
+#[test]
+fn graceful_shutdowns_under_load_fail_no_request_although_calls_cross_them() {
+    check(0..3, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let [(first, _), (second, _), (id, staying)] = fixture.members();
+        let [entry, middle] = [first, second].map(|id| fixture.key_on(&staying, id));
+        let last = keys(1000).filter(|key| staying.owner(key) == staying.owner(&entry)).nth(1).unwrap();
+        let call = |_| {
+            let (list, request) =
+                (staying.keys("lists").get(&entry), Do::Detour(middle.clone(), last.clone()));
+            fixture.sim.get(id).unwrap().run(async move {
+                for _ in 0..60 {
+                    list.ask_timeout(TTL, &request).await.unwrap();
+                }
+            })
+        };
+        let calls: Vec<_> = (0..8).map(call).collect();
+        fixture.sim.run_for(TTL / 4);
+        let stops = futures::future::join(fixture.shut_down(first), fixture.shut_down(second));
+        assert_eq!(fixture.sim.wait(3 * TTL, stops), Some((true, true)));
+        assert!(calls.iter().all(libprocess::Future::is_pending), "the load has ended too early");
+        calls.into_iter().for_each(|call| fixture.wait(call).unwrap());
+        assert_eq!(
+            fixture.wait(staying.keys("lists").get(&last).ask(&Do::Pad(String::new()))).unwrap().len(),
+            480
+        );
+    });
+}
+
+#[test]
+fn last_member_serves_the_other_actors_of_its_node_until_they_are_idle() {
+    struct Relay(libprocess_cluster::ClusterPid);
+    impl Process for Relay {}
+
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(id, cluster)] = fixture.members();
+    let relay = fixture.sim.get(id).unwrap().spawn(Relay(cluster.keys("lists").get("key")));
+    for item in 0..20 {
+        relay.tell_async(async move |relay, cx| {
+            cx.node().clock().sleep(Duration::from_millis(100)).await.unwrap();
+            relay.0.ask(&Do::Append(item)).await.unwrap();
+        });
+    }
+    let stop = fixture.shut_down(id);
+    assert_eq!(fixture.sim.wait(2 * TTL, stop), Some(true));
+    assert_eq!(fixture.records.lock().saved["key"], Vec::from_iter(0..20));
+}
+
+#[test]
+fn graceful_shutdown_of_the_last_member_reports_a_tell_that_has_no_receiver() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(id, cluster)] = fixture.members();
+    cluster.keys("lists").get("key").try_tell(&Do::Tick).unwrap();
+    let stop = fixture.shut_down(id);
+    assert_eq!(fixture.sim.wait(2 * TTL, stop), Some(false));
+    assert!(fixture.records.lock().saved.contains_key("key"));
 }
 
 #[test]

@@ -33,7 +33,13 @@ pub(super) struct Drain {
     /// Whether a reply, a kept message or the stop of an actor has been abandoned since then.
     has_abandoned_work: AtomicBool,
     stop_deadline: Mutex<Option<Time>>,
+    handovers: Mutex<Vec<Handover>>,
+    /// Whether there are handovers, and no graceful shutdown has passed them yet.
+    is_handover_pending: AtomicBool,
 }
+
+type Work = Pin<Box<dyn Future<Output = ()> + Send>>;
+type Handover = Arc<dyn Fn(Work) -> Work + Send + Sync>;
 
 /// A guard for a request, a reply or queued messages, for which a graceful shutdown waits.
 pub(crate) struct InFlight(#[expect(dead_code, reason = "held only to be dropped")] watch::Receiver<bool>);
@@ -42,6 +48,7 @@ impl Node {
     /// Shuts down the node after its actors have finished their work. Returns `false` if `timeout` expired on
     /// the node's clock first, or if work was abandoned:
     ///
+    /// * A [handover](Node::add_handover) did not finish.
     /// * An actor stopped without sending a reply that a caller was waiting for.
     /// * A child exceeded its shutdown timeout, an actor's `on_stop` failed, or a keyed actor with a
     ///   [hook for unclean exits](crate::keyed::KeyedBuilder::on_unclean_exit) failed.
@@ -52,6 +59,7 @@ impl Node {
     ///
     /// 1. New HTTP requests and remote asks are rejected. For at most half of the timeout, all actors keep
     ///    running and supervisors keep restarting them, so that queued messages, asks and HTTP requests can complete.
+    ///    [Handovers](Node::add_handover) also run in this step.
     /// 2. All actors without a supervisor are [asked to shut down](crate::Pid::shutdown) concurrently. Each
     ///    handles its remaining messages and runs [`Process::shutdown`](crate::Process::shutdown) and
     ///    [`Process::on_stop`](crate::Process::on_stop). Actors that must stop in order need a common supervisor.
@@ -77,8 +85,11 @@ impl Node {
         let node = self.clone();
         let shutdown: Pin<Box<dyn Future<Output = bool> + Send>> = Box::pin(async move {
             let began = node.now();
+            node.inner.drain.draining.send_replace(true);
+            let handover_time = node.hand_over(timeout).await;
             let mut idle_since = None;
-            node.clock().timeout(timeout / 2, node.drain(&mut idle_since)).await;
+            let drain_time = (timeout / 2).saturating_sub(handover_time);
+            node.clock().timeout(drain_time, node.drain(&mut idle_since)).await;
             let left = timeout.saturating_sub(idle_since.unwrap_or_else(|| node.now()) - began);
             let stopped = node.stop_in_order(left, timeout / 4).await;
             if !stopped {
@@ -96,6 +107,72 @@ impl Node {
             stopped && !has_abandoned_work
         });
         shutdown
+    }
+
+    /// Adds work that a [graceful shutdown](Node::shutdown_gracefully) does while all actors still run, such as moving
+    /// their state to other nodes. Each call of that method calls `handover`.
+    ///
+    /// Handovers begin at once, run one after another, and are dropped when a quarter of the timeout is left. Until
+    /// then, the node's routers keep receiving asks from other nodes. The argument is a future that waits, for at most
+    /// a quarter of the timeout, until the node has handled its HTTP requests and queued messages.
+    ///
+    /// The node keeps `handover` until it is dropped, so the function should not own the node.
+    ///
+    /// ```
+    /// use std::time::Duration;
+    ///
+    /// # libprocess::run(async {
+    /// let node = libprocess::Node::builder().start().await?;
+    /// let (sender, receiver) = std::sync::mpsc::channel();
+    /// node.add_handover(move |drained| {
+    ///     let sender = sender.clone();
+    ///     async move {
+    ///         drained.await;
+    ///         sender.send("deregistered").unwrap();
+    ///     }
+    /// });
+    /// assert!(node.shutdown_gracefully(Duration::from_secs(10)).await);
+    /// assert_eq!(receiver.try_recv(), Ok("deregistered"));
+    /// # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
+    /// ```
+    pub fn add_handover<F>(
+        &self,
+        handover: impl Fn(Pin<Box<dyn Future<Output = ()> + Send>>) -> F + Send + Sync + 'static,
+    ) where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        let drain = &self.inner.drain;
+        drain.handovers.lock().push(Arc::new(move |drained| Box::pin(handover(drained))));
+        drain.is_handover_pending.store(true, Ordering::Release);
+    }
+
+    /// Runs the handovers, if there are any, and returns how long that took.
+    async fn hand_over(&self, timeout: Duration) -> Duration {
+        let handovers = self.inner.drain.handovers.lock().clone();
+        if handovers.is_empty() {
+            return Duration::ZERO;
+        }
+        let began = self.now();
+        let running = async {
+            for handover in handovers {
+                let node = self.clone();
+                let drained = async move {
+                    node.clock().timeout(timeout / 4, node.drain_mailboxes()).await;
+                };
+                handover(Box::pin(drained)).await;
+            }
+        };
+        if self.clock().timeout(timeout - timeout / 4, running).await.is_none() {
+            warn!(?timeout, "a handover has not finished in three quarters of the shutdown's timeout");
+            self.note_abandoned_work();
+        }
+        self.inner.drain.is_handover_pending.store(false, Ordering::Release);
+        self.now() - began
+    }
+
+    #[cfg(feature = "remote")]
+    pub(crate) fn is_handover_pending(&self) -> bool {
+        self.inner.drain.is_handover_pending.load(Ordering::Acquire)
     }
 
     /// Stops all actors. The stores of keyed actors begin after those, or when `margin` of the timeout is left, and
@@ -147,8 +224,7 @@ impl Node {
 
     /// `idle_since` is set while only deferred replies are outstanding.
     async fn drain(&self, idle_since: &mut Option<Time>) {
-        let Drain { draining, replies, .. } = &self.inner.drain;
-        draining.send_replace(true);
+        let replies = &self.inner.drain.replies;
         for _ in 0..DRAIN_PASSES_MAX {
             self.drain_mailboxes().await;
             if replies.is_closed() {

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::{join_all, select};
+use futures::future::{join, join_all, select};
 use futures::{StreamExt, stream};
 use tracing::{debug, info, warn};
 
-use super::Term;
+use super::{Term, departure};
 use crate::Error;
 use crate::envelope::REFRESH;
 use crate::placement::{ShardId, shard_of};
@@ -17,7 +17,7 @@ use crate::routes::router_of;
 use crate::shard::Shard;
 use crate::shared::{Awaited, Phase, Shared};
 use crate::store::StoreError;
-use crate::view::{Holding, Role, Step, View, entry_value, shard_entry_name};
+use crate::view::{Holding, Role, Step, View, entry_value, leaving_entry_name, shard_entry_name};
 
 /// The least time between two listings.
 const LISTING_GAP: Duration = Duration::from_millis(10);
@@ -35,6 +35,8 @@ pub(super) struct Reconciler<'a> {
     has_entered: bool,
     /// Whether the other members have yet to be told of a change.
     has_news: bool,
+    /// Whether the node, as the last member, has begun to wait for its own work.
+    has_begun_settling: bool,
 }
 
 /// A write to the store.
@@ -53,12 +55,13 @@ enum Next {
 
 impl<'a> Reconciler<'a> {
     pub(super) fn new(shared: &'a Arc<Shared>, term: &'a Arc<Term>) -> Self {
-        Self { shared, term, has_entered: false, has_news: false }
+        Self { shared, term, has_entered: false, has_news: false, has_begun_settling: false }
     }
 
     /// Returns `Ok` once the node has left, and an error if the lease is of no more use.
     pub(super) async fn run(mut self) -> Result<(), Error> {
         while !matches!(self.step().await?, Next::Finish) {}
+        self.shared.departure.update(|departure| departure.is_handed_over = true);
         // The node still follows the owners, for the messages that its stop hooks have queued.
         let following = async {
             while self.list().await.is_ok() || self.term.is_valid() {
@@ -124,7 +127,8 @@ impl<'a> Reconciler<'a> {
         if self.has_entered && self.shared.phase.update(Phase::finish_joining) {
             info!(members = view.members().count(), "joined the cluster");
         }
-        Ok(if is_leaving && self.shared.shards.read().is_empty() { Next::Finish } else { Next::Wait })
+        let has_entry = view.node(self.term.lease_id()).is_some() || !self.shared.shards.read().is_empty();
+        Ok(if is_leaving && !has_entry { Next::Finish } else { Next::Wait })
     }
 
     /// Returns the change of the node's own entry, which comes before those of shards.
@@ -140,11 +144,35 @@ impl<'a> Reconciler<'a> {
         }
         self.has_entered |= own.is_some();
         match own {
-            Some(own) => Ok(is_leaving.then_some(Change::Remove(name, own.revision))),
+            Some(_) if !is_leaving => Ok(None),
+            Some(own) if !view.leaving.contains_key(&own.lease) => {
+                Ok(Some(Change::Create(leaving_entry_name(own.lease))))
+            }
+            Some(_) if self.must_stay(view) => Ok(None),
+            Some(own) => Ok(Some(Change::Remove(name, own.revision))),
             None if is_leaving => Ok(None),
             None if self.has_entered => Err(StoreError::Expired.into()),
             None => Ok(Some(Change::Create(name))),
         }
+    }
+
+    /// Returns whether the node is the last member, and the tells of a leaving node still need an owner.
+    fn must_stay(&mut self, view: &View) -> bool {
+        let is_stopping = self.shared.departure.read(|departure| departure.is_node_stopping);
+        if is_stopping
+            || self.shared.settings.role == Role::Client
+            || view.has_successor(self.term.lease_id())
+        {
+            return false;
+        }
+        let are_others_leaving = view.leaving.len() > 1;
+        if are_others_leaving {
+            return true;
+        }
+        if !std::mem::replace(&mut self.has_begun_settling, true) {
+            self.shared.node.run(departure::settle(Arc::clone(self.shared)));
+        }
+        !self.shared.departure.read(|departure| departure.is_settled)
     }
 
     /// Takes the next step for a shard, or returns it if it is a write.
@@ -236,13 +264,32 @@ impl<'a> Reconciler<'a> {
 
     /// Waits until no other node sends requests here, and until the queued messages are delivered.
     async fn say_farewell(&self) {
-        self.shared.outbox.close();
-        let view = self.shared.routes.read(|routes| routes.view().clone());
-        if view.nodes.is_empty() {
-            return;
+        let Shared { departure, node, outbox, routes, .. } = &**self.shared;
+        let view = || routes.read(|routes| routes.view().clone());
+        // Without a member, no request of this node can succeed.
+        let no_members = pin!(routes.wait_until(|routes| routes.view().members().next().is_none()));
+        let lingering = async {
+            let view = view();
+            if !view.nodes.is_empty() {
+                let are_all_informed = self.ask_to_refresh(&view).await;
+                self.term.sleep(if are_all_informed { LINGER } else { LINGER + self.term.interval() }).await;
+            }
+        };
+        let sending = pin!(async {
+            departure.wait_until(|departure| departure.is_end_awaited).await;
+            // The stop hooks of the node's other actors may have begun just now.
+            self.term.sleep(LINGER).await;
+            outbox.close();
+            outbox.flush(self.shared).await;
+        });
+        join(lingering, select(sending, no_members)).await;
+        outbox.close();
+        // The last member may be waiting for this entry, which otherwise ends with the lease.
+        let (view, lease) = (view(), self.term.lease_id());
+        if let Some(revision) = view.leaving.get(&lease)
+            && self.apply(vec![Change::Remove(leaving_entry_name(lease), *revision)]).await.is_ok()
+        {
+            node.clock().timeout(LINGER, self.ask_to_refresh(&view)).await;
         }
-        let are_all_informed = self.ask_to_refresh(&view).await;
-        self.term.sleep(if are_all_informed { LINGER } else { LINGER + self.term.interval() }).await;
-        self.shared.outbox.flush(self.shared).await;
     }
 }

@@ -58,7 +58,7 @@ impl Node {
     /// to any actor of this node. Deadlines and cancellation reach that actor.
     ///
     /// The router runs on the thread that receives the request, and must not block. An actor with the same id takes
-    /// precedence.
+    /// precedence. In a graceful shutdown, it receives requests until the [handovers](Node::add_handover) have finished.
     ///
     /// ```
     /// use std::time::Duration;

@@ -98,12 +98,15 @@ enum Recipient {
 impl Node {
     pub(super) fn serve_ask(&self, from: Caller, id: &str, token: Token, request: EncodedRequest) {
         let reject = |error| self.send_reply(&from, token, Err(error));
-        let guard = self.in_flight();
-        if self.is_draining() && (from.via.is_some() || from.pid.address() != self.address()) {
-            return reject(AskError::ShuttingDown);
-        }
         let recipient = self.process(id).map(Recipient::Process);
         let recipient = recipient.or_else(|| self.remote().routers.get(id).map(Recipient::Router));
+        // A handover that waits for the HTTP requests does not wait for deferred replies, and thus not for these.
+        let is_exempt = matches!(recipient, Some(Recipient::Router(_))) && self.is_handover_pending();
+        let guard = if is_exempt { self.reply_in_flight() } else { self.in_flight() };
+        let is_from_other_node = from.via.is_some() || from.pid.address() != self.address();
+        if !is_exempt && is_from_other_node && self.is_draining() {
+            return reject(AskError::ShuttingDown);
+        }
         let Some(recipient) = recipient else { return reject(AskError::NoSuchProcess) };
         let (key, (reply, outcome)) = ((from.pid.address(), token), Promise::reply());
         let Some(cancel) = outcome.upstream() else { return };
