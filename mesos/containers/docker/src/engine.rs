@@ -4,18 +4,15 @@ mod transport;
 mod version;
 
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE;
 use futures::future::BoxFuture;
-use hyper::body::{Bytes, Incoming};
-use hyper::header::{CONNECTION, HeaderName, UPGRADE};
-use hyper::upgrade::Upgraded;
-use hyper::{Method, Response};
-use hyper_util::rt::TokioIo;
 use mesos_images::Login;
+use reqwest::header::{CONNECTION, HeaderName, UPGRADE};
+use reqwest::{Client, Method, Response, Upgraded};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -81,15 +78,26 @@ pub(crate) struct Engine {
     /// The negotiated version, which clones share.
     #[serde(skip)]
     version: Arc<Mutex<Option<ApiVersion>>>,
+    /// Built with the first request, and shared by clones.
+    #[serde(skip)]
+    client: Arc<OnceLock<Client>>,
 }
 
 /// A container's output stream. Each frame has a stream number, three zero bytes, a big-endian `u32` length
 /// and the data.
-pub(crate) type Attached = TokioIo<Upgraded>;
+pub(crate) type Attached = Upgraded;
 
 impl Engine {
     pub(crate) fn new(socket: PathBuf, timeout: Duration) -> Self {
-        Self { socket, timeout, version: Arc::default() }
+        Self { socket, timeout, version: Arc::default(), client: Arc::default() }
+    }
+
+    fn client(&self) -> Result<&Client, Cause> {
+        if let Some(client) = self.client.get() {
+            return Ok(client);
+        }
+        let client = transport::client(&self.socket)?;
+        Ok(self.client.get_or_init(|| client))
     }
 
     fn negotiated(&self) -> std::sync::MutexGuard<'_, Option<ApiVersion>> {
@@ -97,22 +105,22 @@ impl Engine {
     }
 
     async fn negotiate(&self) -> Result<ApiVersion, Cause> {
-        let response = transport::send(&self.socket, Request::new(Method::GET, "/version")).await?;
+        let response = transport::send(self.client()?, Request::new(Method::GET, "/version")).await?;
         let version = ApiVersion::negotiate(&object(&read(response).await?)?)?;
         *self.negotiated() = Some(version);
         Ok(version)
     }
 
     /// Sends a request in the negotiated version. If the engine rejects it, it may have been replaced since.
-    async fn send(&self, request: Request) -> Result<Response<Incoming>, Cause> {
+    async fn send(&self, request: Request) -> Result<Response, Cause> {
         let known = *self.negotiated();
         let version = match known {
             Some(version) => version,
             None => self.negotiate().await?,
         };
-        match transport::send(&self.socket, request.clone().versioned(version)).await {
+        match transport::send(self.client()?, request.clone().versioned(version)).await {
             Err(rejected @ Cause::Rejected { code: 400, .. }) => match self.negotiate().await {
-                Ok(new) if new != version => transport::send(&self.socket, request.versioned(new)).await,
+                Ok(new) if new != version => transport::send(self.client()?, request.versioned(new)).await,
                 _ => Err(rejected),
             },
             outcome => outcome,
@@ -136,7 +144,7 @@ impl Engine {
         operation: &'static str,
         timeout: Duration,
         request: Request,
-    ) -> BoxFuture<'_, EngineResult<Bytes>> {
+    ) -> BoxFuture<'_, EngineResult<Vec<u8>>> {
         Box::pin(within(timeout, operation, async { read(self.send(request).await?).await }))
     }
 
@@ -201,10 +209,7 @@ impl Engine {
         let request =
             container(Method::POST, name, "/attach").header(CONNECTION, "Upgrade").header(UPGRADE, "tcp");
         let request = request.query("stream", true).query("stdout", true).query("stderr", true);
-        let call = async {
-            let upgraded = hyper::upgrade::on(self.send(request).await?).await;
-            upgraded.map(TokioIo::new).map_err(Cause::transport)
-        };
+        let call = async { self.send(request).await?.upgrade().await.map_err(transport::failure) };
         within(self.timeout, "attach to the container", Box::pin(call)).await
     }
 

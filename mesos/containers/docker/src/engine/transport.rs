@@ -3,20 +3,17 @@
 
 use std::path::Path;
 
-use http_body_util::{BodyExt, Full};
-use hyper::body::{Bytes, Incoming};
-use hyper::header::{CONTENT_TYPE, HOST, HeaderName, UPGRADE};
-use hyper::{Method, Response, StatusCode};
-use hyper_util::rt::TokioIo;
+use reqwest::header::{CONTENT_TYPE, HeaderName};
+use reqwest::redirect::Policy;
+use reqwest::{Client, Method, RequestBuilder, Response, StatusCode};
 use serde_json::Value;
-use tokio::io::AsyncReadExt;
-use tokio::net::UnixStream;
-use url::{Position, Url};
+use stout::error::root_cause;
+use url::Url;
 
 use super::{ApiVersion, Cause};
 
 /// Responses are read into memory. This is enough for a list of tens of thousands of containers.
-const RESPONSE_BYTES_MAX: u64 = 64 << 20;
+const RESPONSE_BYTES_MAX: usize = 64 << 20;
 
 #[derive(Clone)]
 pub(super) struct Request {
@@ -24,12 +21,12 @@ pub(super) struct Request {
     path: String,
     query: Vec<(&'static str, String)>,
     headers: Vec<(HeaderName, String)>,
-    body: Bytes,
+    body: String,
 }
 
 impl Request {
     pub(super) fn new(method: Method, path: impl Into<String>) -> Self {
-        Self { method, path: path.into(), query: Vec::new(), headers: Vec::new(), body: Bytes::new() }
+        Self { method, path: path.into(), query: Vec::new(), headers: Vec::new(), body: String::new() }
     }
 
     pub(super) fn versioned(self, version: ApiVersion) -> Self {
@@ -47,38 +44,37 @@ impl Request {
     }
 
     pub(super) fn json(self, body: &Value) -> Self {
-        Self { body: body.to_string().into(), ..self.header(CONTENT_TYPE, "application/json") }
+        Self { body: body.to_string(), ..self.header(CONTENT_TYPE, "application/json") }
     }
 
-    fn build(self) -> Result<hyper::Request<Full<Bytes>>, Cause> {
+    fn build(self, client: &Client) -> Result<RequestBuilder, Cause> {
         let mut url = Url::parse("http://docker").map_err(Cause::transport)?;
         url.set_path(&self.path);
         if !self.query.is_empty() {
             url.query_pairs_mut().extend_pairs(self.query);
         }
-        let request = hyper::Request::builder()
-            .method(self.method)
-            .uri(&url[Position::BeforePath..])
-            .header(HOST, "docker");
-        let request =
-            self.headers.into_iter().fold(request, |request, (name, value)| request.header(name, value));
-        request.body(Full::new(self.body)).map_err(Cause::transport)
+        let mut request = client.request(self.method, url).body(self.body);
+        for (name, value) in self.headers {
+            request = request.header(name, value);
+        }
+        Ok(request)
     }
+}
+
+pub(super) fn client(socket: &Path) -> Result<Client, Cause> {
+    let builder = Client::builder().unix_socket(socket).no_proxy().redirect(Policy::none());
+    builder.pool_max_idle_per_host(0).build().map_err(failure)
+}
+
+/// The outer errors only name the URL, which is not a real one.
+pub(super) fn failure(error: reqwest::Error) -> Cause {
+    Cause::transport(root_cause(&error))
 }
 
 /// Sends a request and returns the response, or an error for a failure status. 304 is a success: the
 /// container is already in the requested state.
-pub(super) async fn send(socket: &Path, request: Request) -> Result<Response<Incoming>, Cause> {
-    let request = request.build()?;
-    // Container output is streamed, so it has no size limit.
-    let bytes_max = if request.headers().contains_key(UPGRADE) { u64::MAX } else { RESPONSE_BYTES_MAX };
-    let (reader, writer) = UnixStream::connect(socket).await.map_err(Cause::transport)?.into_split();
-    let stream = TokioIo::new(tokio::io::join(reader.take(bytes_max), writer));
-    let (mut sender, connection) =
-        hyper::client::conn::http1::handshake(stream).await.map_err(Cause::transport)?;
-    // This task exits when the response is dropped.
-    tokio::spawn(connection.with_upgrades());
-    let response = sender.send_request(request).await.map_err(Cause::transport)?;
+pub(super) async fn send(client: &Client, request: Request) -> Result<Response, Cause> {
+    let response = request.build(client)?.send().await.map_err(failure)?;
     let status = response.status();
     if status.is_success() || matches!(status, StatusCode::SWITCHING_PROTOCOLS | StatusCode::NOT_MODIFIED) {
         return Ok(response);
@@ -91,6 +87,13 @@ pub(super) async fn send(socket: &Path, request: Request) -> Result<Response<Inc
     ))
 }
 
-pub(super) async fn read(response: Response<Incoming>) -> Result<Bytes, Cause> {
-    Ok(response.into_body().collect().await.map_err(Cause::transport)?.to_bytes())
+pub(super) async fn read(mut response: Response) -> Result<Vec<u8>, Cause> {
+    let mut body = Vec::new();
+    while let Some(chunk) = response.chunk().await.map_err(failure)? {
+        if body.len() + chunk.len() > RESPONSE_BYTES_MAX {
+            return Err(Cause::transport(format!("the response exceeds {} MB", RESPONSE_BYTES_MAX >> 20)));
+        }
+        body.extend_from_slice(&chunk);
+    }
+    Ok(body)
 }
