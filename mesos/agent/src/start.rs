@@ -235,7 +235,7 @@ fn check_certificate(node: &Node, flags: &AgentFlags) -> Result<(), StartError> 
     if !mesos_workload::Layout::new(&flags.work_dir).latest_agent().exists() {
         return Err(error.into());
     }
-    tracing::warn!("this agent could not register with a new ID: {error}");
+    tracing::warn!("this agent could not register with a new ID: {}", chain(&error));
     Ok(())
 }
 

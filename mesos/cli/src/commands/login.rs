@@ -70,9 +70,12 @@ async fn wait_for_tokens(session: &Session, authorization: &Authorization) -> Re
     while Instant::now() < deadline {
         sleep(interval).await;
         let response = client::post(&session.token_endpoint, &form).await;
-        let Ok(response) = response.inspect_err(|error| note(&format!("warning: {error}; trying again")))
-        else {
-            continue;
+        let response = match response {
+            Ok(response) => response,
+            Err(error) => {
+                note(&format!("warning: {}; trying again", stout::error::chain(&error)));
+                continue;
+            }
         };
         match response {
             Response::Granted(tokens) => return Ok(tokens),

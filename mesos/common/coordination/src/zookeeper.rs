@@ -89,7 +89,9 @@ pub(crate) fn leader(members: &[Member]) -> Result<Option<Leader>, String> {
     for member in members {
         let info: Result<MasterInfo, String> = match member.label.as_deref() {
             Some(JSON_LABEL) => json::v0::from_slice(&member.data).map_err(|error| error.to_string()),
-            Some(PROTOBUF_LABEL) => protobuf::decode(&member.data).map_err(|error| error.to_string()),
+            Some(PROTOBUF_LABEL) => {
+                protobuf::decode(&member.data).map_err(|error| protobuf::describe(&error))
+            }
             // Not a master.
             _ => continue,
         };

@@ -21,7 +21,8 @@ pub(crate) struct Handover {
 impl Handover {
     /// Reads the extension field of an encoded registry that names `master_id`.
     pub(crate) fn decode(registry: &[u8], master_id: Option<&str>) -> Result<Self, String> {
-        let stored: ext::RegistryHandover = protobuf::decode(registry).map_err(|error| error.to_string())?;
+        let stored: ext::RegistryHandover =
+            protobuf::decode(registry).map_err(|error| protobuf::describe(&error))?;
         let Some(stored) = stored.handover.filter(|it| it.master_id.as_deref() == master_id) else {
             return Ok(Self::default());
         };

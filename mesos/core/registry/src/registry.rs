@@ -94,11 +94,12 @@ impl Registry {
     /// Fails if the bytes are not a valid registry.
     pub fn decode(bytes: &[u8]) -> Result<Registry, String> {
         let mut registry = Registry::from_proto(internal::Registry::decode_wire(bytes)?)?;
-        let extension = protobuf::decode(bytes).map_err(|error| error.to_string())?;
+        let extension = protobuf::decode(bytes).map_err(|error| protobuf::describe(&error))?;
         for agent in std::mem::replace(&mut registry.extension, extension).deactivated_agents {
             registry.deactivate_agent(agent.agent_id, agent.drain_info).map_err(|error| error.to_string())?;
         }
-        let owners: ext::RegistryVolumeOwners = protobuf::decode(bytes).map_err(|error| error.to_string())?;
+        let owners: ext::RegistryVolumeOwners =
+            protobuf::decode(bytes).map_err(|error| protobuf::describe(&error))?;
         registry.update_volume_owners(owners.volume_owners.into_iter().map(Arc::new));
         registry.tenants = Tenants::decode(bytes)?;
         registry.handover = Handover::decode(bytes, registry.master_id())?;

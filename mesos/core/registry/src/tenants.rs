@@ -27,7 +27,8 @@ pub(crate) struct Tenants {
 impl Tenants {
     /// Reads the extension fields of an encoded registry.
     pub(crate) fn decode(registry: &[u8]) -> Result<Self, String> {
-        let stored: RegistryTenants = protobuf::decode(registry).map_err(|error| error.to_string())?;
+        let stored: RegistryTenants =
+            protobuf::decode(registry).map_err(|error| protobuf::describe(&error))?;
         let owners = stored.framework_owners.into_iter().map(|owner| (owner.framework_id, owner.principal));
         let secrets = stored.secrets.into_iter().map(|secret| (secret_key(&secret), Arc::new(secret)));
         Ok(Self { owners: owners.collect(), secrets: secrets.collect() })

@@ -86,8 +86,10 @@ pub fn decode_all<M: Message>(bytes: &[u8]) -> Result<(Vec<M>, usize), RecordErr
     let mut offset = 0;
     let mut messages = Vec::with_capacity(split.records.len());
     for body in split.records {
-        let message = protobuf::decode::<M>(body)
-            .map_err(|error| RecordError::Malformed { offset, reason: error.to_string() })?;
+        let message = protobuf::decode::<M>(body).map_err(|error| RecordError::Malformed {
+            offset,
+            reason: mesos_api::protobuf::describe(&error),
+        })?;
         messages.push(message);
         offset += 4 + body.len();
     }

@@ -163,7 +163,7 @@ fn convert(directory: &Path, work: &Path) -> Result<usize, String> {
 /// Converts a record to changes. The first record holds the replica's metadata, and each later one holds a
 /// position, in order.
 fn push(value: &[u8], changes: &mut Vec<Change>) -> Result<(), String> {
-    let record: proto::Record = protobuf::decode(value).map_err(|error| error.to_string())?;
+    let record: proto::Record = protobuf::decode(value).map_err(|error| protobuf::describe(&error))?;
     match record.r#type() {
         record::Type::Promise => {
             let promise = record.promise.ok_or("'promise' is missing")?;

@@ -49,7 +49,8 @@ impl Snapshots {
     /// Applies the next log entry.
     pub(super) fn apply(&mut self, position: u64, data: &[u8]) -> Result<(), BadEntry> {
         let malformed = |reason: &str| BadEntry::Malformed { position, reason: reason.to_owned() };
-        let operation: Operation = protobuf::decode(data).map_err(|error| malformed(&error.to_string()))?;
+        let operation: Operation =
+            protobuf::decode(data).map_err(|error| malformed(&protobuf::describe(&error)))?;
         let bytes = data.len() as u64;
         match operation.r#type() {
             operation::Type::Snapshot => {
