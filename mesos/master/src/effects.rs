@@ -16,7 +16,7 @@ use tracing::{info, warn};
 
 use crate::authorization;
 use crate::peers::Peer;
-use crate::process::{AllocatorSlot, MasterProcess};
+use crate::process::MasterProcess;
 
 /// The interval between heartbeats on an event stream.
 pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(HEARTBEAT_INTERVAL_SECONDS as u64);
@@ -33,24 +33,8 @@ impl MasterProcess {
             Effect::Agent { to, message } => self.send_to_agent(cx, to, &message),
             Effect::WatchAgent { agent, connection } => self.watch_agent(cx, agent, connection),
             Effect::ForgetAgent { agent, connection } => self.forget_agent(&agent, connection),
-            Effect::Allocate(input) => {
-                if let AllocatorSlot::Started(allocator) = &self.allocator {
-                    allocator.apply(input);
-                }
-            }
-            Effect::Registry { token, operation } => {
-                let number = self.registry_results.start();
-                cx.run(self.registrar.apply(operation), move |master, cx, stored| match stored {
-                    Ok(result) => {
-                        let result = result.map(|_changed| ()).map_err(|error| error.to_string());
-                        master.registry_results.finish(number, Input::RegistryDone { token, result });
-                        while let Some(done) = master.registry_results.pop() {
-                            master.step(cx, done);
-                        }
-                    }
-                    Err(error) => master.exit(cx, error.to_string()),
-                });
-            }
+            Effect::Allocate(input) => self.allocation.apply(input),
+            Effect::Registry { token, operation } => self.registry.write(cx, token, operation),
             Effect::Authorize { token, subject, auth_requests } => {
                 self.authorize(cx, token, subject, auth_requests)
             }

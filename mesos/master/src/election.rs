@@ -66,10 +66,6 @@ impl MasterProcess {
     /// Recovers the registry after this master is elected.
     fn become_leader(&mut self, cx: &mut Context<Self>) {
         info!("elected as the leading master");
-        let recovery = self.registrar.recover(self.identity.info.clone());
-        cx.spawn(recovery, |master, cx, recovered| match recovered {
-            Ok(registry) => master.recovered(cx, registry),
-            Err(error) => master.exit(cx, format!("failed to recover the registry: {error}")),
-        });
+        self.registry.recover(cx, self.identity.info.clone());
     }
 }

@@ -23,6 +23,7 @@
 //! - `process` is the actor, and `effects` performs the model's effects. `peers` maps the model's connection
 //!   IDs to their remote ends, and `observer` is the actor that pings one agent. `reachability` admits
 //!   only the agents that the master can connect to.
+//! - `allocation` and `registry_writer` connect the model to the allocator and the registrar.
 //! - `election` handles leader election. A master that is not the leader only redirects clients to the
 //!   leader.
 //! - `access` configures authentication, `clients` authenticates drivers and agents, and `throttle`
@@ -39,6 +40,7 @@
 #![forbid(unsafe_code)]
 
 mod access;
+mod allocation;
 mod authorization;
 mod clients;
 mod components;
@@ -65,6 +67,7 @@ mod process;
 mod quotas;
 mod reachability;
 mod registry;
+mod registry_writer;
 mod renderer;
 mod replies;
 mod reregistration;

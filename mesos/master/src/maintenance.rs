@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use libprocess::Pid;
 use libprocess::http::Request;
-use libprocess::{Context, Future, Pid};
 use mesos_access::{Action, Object};
-use mesos_allocation::Input;
 use mesos_api::v1::allocator::InverseOfferStatus;
 use mesos_api::v1::machine_info::Mode;
 use mesos_api::v1::maintenance::{ClusterStatus, Schedule, cluster_status::DrainingMachine};
@@ -14,7 +13,7 @@ use mesos_api::v1::{AgentId, FrameworkId, MachineId};
 use mesos_auth::Approvers;
 
 use crate::gate::{self, Rejection};
-use crate::process::{AllocatorSlot, MasterProcess};
+use crate::process::MasterProcess;
 use crate::view::View;
 
 /// Frameworks' responses to inverse offers, by agent.
@@ -77,18 +76,7 @@ fn is_visible(approvers: &Approvers, action: Action, machine: &MachineId) -> boo
 /// Requests the inverse offer statuses from the allocator. Returns no statuses if the request fails or times
 /// out.
 async fn statuses(master: &Pid<MasterProcess>) -> Result<Statuses, Rejection> {
-    let statuses = gate::ask(master, MasterProcess::inverse_offer_statuses).await?;
+    let statuses = gate::ask(master, |master, _cx| master.allocation.inverse_offer_statuses()).await?;
     let in_time = master.node().clock().timeout(STATUSES_TIMEOUT, statuses).await;
     Ok(in_time.and_then(Result::ok).unwrap_or_default())
-}
-
-impl MasterProcess {
-    fn inverse_offer_statuses(&mut self, _cx: &mut Context<Self>) -> Future<Statuses> {
-        self.status_requests.forget_canceled();
-        let (token, statuses) = self.status_requests.expect();
-        if let AllocatorSlot::Started(allocator) = &self.allocator {
-            allocator.apply(Input::GetInverseOfferStatuses { token });
-        }
-        statuses
-    }
 }

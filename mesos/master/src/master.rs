@@ -19,16 +19,17 @@ use mesos_daemon::version::MESOS_VERSION;
 use mesos_modules::ModuleError;
 use mesos_registry::MASTER_CAPABILITIES;
 
+use crate::allocation::Allocation;
 use crate::clients::Clients;
 use crate::components::Components;
 use crate::flags::Flags;
-use crate::in_order::InOrder;
 use crate::metrics::{Metrics, connected_agents};
 use crate::observer::PingSettings;
 use crate::observers::Observers;
 use crate::peers::Peers;
-use crate::process::{AllocatorSlot, MASTER_ID, MasterProcess};
+use crate::process::{MASTER_ID, MasterProcess};
 use crate::reachability::Reachability;
+use crate::registry_writer::RegistryWriter;
 use crate::renderer::StateRenderer;
 use crate::replies::Replies;
 use crate::reregistration::Decoders;
@@ -133,12 +134,10 @@ impl Master {
                 timeout: flags.agent_ping_timeout,
                 timeouts_max: flags.max_agent_ping_timeouts,
             }),
-            allocator: AllocatorSlot::Waiting(allocator, seed),
+            allocation: Allocation::new(allocator, seed),
             decoders: Decoders::default(),
-            whitelist: None,
             election,
-            registrar,
-            registry_results: InOrder::default(),
+            registry: RegistryWriter::new(registrar),
             authorizer,
             files,
             logging,
@@ -150,7 +149,6 @@ impl Master {
             metrics: Metrics::default(),
             history: None,
             requests: Replies::default(),
-            status_requests: Replies::default(),
             stream_bytes_max,
             views: Views::default(),
             steps: Steps::default(),

@@ -4,25 +4,22 @@ use std::sync::Arc;
 
 use libprocess::Logging;
 use libprocess::http::Client;
-use libprocess::{Context, Future, Pid, Process, Promise, Upid};
+use libprocess::{Context, Future, Process, Promise, Upid};
 use mesos_access::Subject;
-use mesos_allocator::{Allocator, Output};
 use mesos_auth::Authorizer;
 use mesos_cluster::{Cluster, ConnectionId, Input, OperatorAction, OperatorError, Registry, RequestId};
 use mesos_coordination::Election;
 use mesos_daemon::files::Files;
 use mesos_daemon::history::History;
-use mesos_registrar::Registrar;
 use tracing::info;
 
+use crate::allocation::Allocation;
 use crate::clients::Clients;
-use crate::components::StartAllocator;
-use crate::in_order::InOrder;
-use crate::maintenance::Statuses;
 use crate::metrics::{HISTORY_METRICS, Metrics};
 use crate::observers::Observers;
 use crate::peers::Peers;
 use crate::reachability::Reachability;
+use crate::registry_writer::RegistryWriter;
 use crate::replies::Replies;
 use crate::reregistration::Decoders;
 use crate::steps::Steps;
@@ -30,7 +27,6 @@ use crate::subscribers::Subscribers;
 use crate::throttle::Throttle;
 use crate::view::{Identity, View};
 use crate::views::Views;
-use crate::whitelist::Whitelist;
 
 /// The process ID of the master actor.
 pub(crate) const MASTER_ID: &str = "master";
@@ -45,15 +41,11 @@ pub(crate) struct MasterProcess {
     pub(crate) throttle: Throttle,
     pub(crate) subscribers: Subscribers,
     pub(crate) observers: Observers,
-    pub(crate) allocator: AllocatorSlot,
+    pub(crate) allocation: Allocation,
     /// The actors that decode agents' reregistration messages.
     pub(crate) decoders: Decoders,
-    /// The actor that reloads the whitelist, if one is configured.
-    pub(crate) whitelist: Option<Pid<Whitelist>>,
     pub(crate) election: Election,
-    pub(crate) registrar: Registrar,
-    /// The results of registry writes. The model must apply them in the order in which they were stored.
-    pub(crate) registry_results: InOrder<Input>,
+    pub(crate) registry: RegistryWriter,
     pub(crate) authorizer: Arc<dyn Authorizer>,
     pub(crate) files: Files,
     pub(crate) logging: Logging,
@@ -65,22 +57,11 @@ pub(crate) struct MasterProcess {
     pub(crate) history: Option<History>,
     /// The operator requests in flight.
     pub(crate) requests: Replies<Result<(), OperatorError>>,
-    /// The requests waiting for inverse offer statuses from the allocator.
-    pub(crate) status_requests: Replies<Statuses>,
     pub(crate) stream_bytes_max: usize,
     pub(crate) views: Views,
     pub(crate) steps: Steps,
     /// Completed when the master terminates.
     pub(crate) terminated: Option<Promise<()>>,
-}
-
-/// The allocator's startup state. It is started by the master actor, which receives its output.
-pub(crate) enum AllocatorSlot {
-    /// Not started yet. Holds the start function and the random seed.
-    Waiting(StartAllocator, u64),
-    Started(Arc<dyn Allocator>),
-    /// A placeholder used while the allocator starts.
-    Empty,
 }
 
 impl Process for MasterProcess {
@@ -92,7 +73,7 @@ impl Process for MasterProcess {
         crate::v0::install(cx);
         crate::routes::install(cx, self.identity.flags.access.oidc_issuer.is_some());
         self.watch_unreachable_senders(cx);
-        self.start_allocator(cx);
+        self.allocation.start(cx, &self.identity.flags);
         self.decoders = Decoders::start(cx.node());
         self.metrics.start(cx, &self.identity.flags);
         self.subscribers.start(cx, self.stream_bytes_max);
@@ -114,13 +95,11 @@ impl Process for MasterProcess {
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
         self.observers.terminate();
-        if let Some(whitelist) = &self.whitelist {
-            whitelist.terminate();
-        }
+        self.allocation.terminate_whitelist();
         self.decoders.terminate();
         self.identity.renderer.terminate();
         self.subscribers.terminate();
-        self.registrar.terminate();
+        self.registry.terminate();
         if let Some(history) = &self.history {
             history.stop();
         }
@@ -156,34 +135,6 @@ impl MasterProcess {
         self.metrics.frameworks.record_tasks(&mut self.cluster);
     }
 
-    fn start_allocator(&mut self, cx: &Context<Self>) {
-        if let AllocatorSlot::Waiting(start, seed) =
-            std::mem::replace(&mut self.allocator, AllocatorSlot::Empty)
-        {
-            let master = cx.pid();
-            let sink = Box::new(move |output| {
-                master.tell(move |master: &mut Self, cx| master.handle_allocator_output(cx, output));
-            });
-            let options = self.identity.flags.allocation(seed);
-            let allocator = start(cx.node(), options, sink);
-            if let Some(path) = &self.identity.flags.whitelist {
-                let whitelist = Whitelist::new(path.clone(), Arc::clone(&allocator));
-                self.whitelist = Some(cx.node().spawn(whitelist));
-            }
-            self.allocator = AllocatorSlot::Started(allocator);
-        }
-    }
-
-    /// Passes offers and the allocator's other decisions to the model, and replies to their requesters.
-    fn handle_allocator_output(&mut self, cx: &mut Context<Self>, output: Output) {
-        match output {
-            Output::InverseOfferStatuses { token, statuses } => {
-                self.status_requests.complete(token, statuses);
-            }
-            decision => self.step(cx, Input::Allocation(decision)),
-        }
-    }
-
     /// Returns the current view, creating it if necessary.
     pub(crate) fn view(&mut self) -> Arc<View> {
         self.views.current(&self.identity, &self.cluster)
@@ -208,7 +159,7 @@ impl MasterProcess {
         if !self.cluster.is_recovered() {
             return Future::ready(Err(OperatorError::Unavailable(NOT_RECOVERED.to_owned())));
         }
-        let (token, reply) = self.requests.expect();
+        let (token, reply) = self.requests.add();
         self.step(cx, input(RequestId(token)));
         reply
     }

@@ -18,7 +18,7 @@ impl<T> Default for Replies<T> {
 
 impl<T: Clone + Send + Sync + 'static> Replies<T> {
     /// Returns the token of a new request, and the future of its reply.
-    pub(crate) fn expect(&mut self) -> (u64, Future<T>) {
+    pub(crate) fn add(&mut self) -> (u64, Future<T>) {
         let token = self.next_token;
         self.next_token += 1;
         let (promise, reply) = Promise::pair();

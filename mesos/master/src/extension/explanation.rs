@@ -15,7 +15,7 @@ use stout::Time;
 
 use crate::authorization::Visibility;
 use crate::gate::{self, Rejection};
-use crate::process::{AllocatorSlot, MasterProcess};
+use crate::process::MasterProcess;
 use crate::quotas;
 use crate::view::View;
 
@@ -56,10 +56,7 @@ pub(super) async fn explain(
         view.snapshot.framework(id).is_some_and(|framework| visibility.framework(&framework.info))
     });
     let frameworks: BTreeSet<FrameworkId> = frameworks.cloned().collect();
-    let asked = gate::ask(master, move |master, _cx| match &master.allocator {
-        AllocatorSlot::Started(allocator) => allocator.explain(&role, frameworks),
-        _ => None,
-    });
+    let asked = gate::ask(master, move |master, _cx| master.allocation.explain(&role, frameworks));
     let asked = asked.await?.ok_or_else(|| {
         Response::not_implemented("this master's allocator does not support role explanations")
     })?;
