@@ -1,5 +1,6 @@
 //! Builds an agent's components from its flags, recovers its state and spawns its process.
 
+mod containers;
 mod options;
 
 use std::collections::{HashMap, VecDeque};
@@ -24,6 +25,7 @@ use rand::{RngExt, SeedableRng};
 use stout::error::chain;
 use tokio::sync::watch;
 
+use self::containers::Containers;
 use crate::error::{StartError, invalid};
 use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
@@ -33,7 +35,7 @@ use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
 use crate::recovery::{self, Recovery};
 use crate::secret_store::SecretStore;
 use crate::updates::Updates;
-use crate::{external_volumes, host_resources, logger, os, providers};
+use crate::{external_volumes, host_resources, os, providers};
 
 /// Components and settings of an agent that do not come from its flags.
 #[derive(Clone, Default)]
@@ -100,38 +102,23 @@ pub(crate) async fn spawn(
     let gpus = os::HostGpus::find(node, &flags).await?;
     let discovered = host_resources::discovered_gpus(&flags, gpus.count()).map_err(invalid("resources"))?;
     let external_volumes = external_volumes::load(node, &flags, &options.work_dir).await?;
-    let helper = parts.container_helper.unwrap_or_default();
-    let (mappings_sender, broken_mappings) = tokio::sync::watch::channel(Default::default());
-    let (containerizer, provisioner) = match parts.containerizer {
-        Some(containerizer) => (containerizer, None),
-        None => {
-            let csi = external_volumes.as_ref().map(|volumes| external_volumes::for_isolator(node, volumes));
-            let rotates = flags.container_logger.as_deref() == Some(Logs::LOGROTATE_MODULE);
-            let logs = logger::logs(rotates, &catalogue).map_err(invalid("modules"))?;
-            os::start_containerizer(
-                node,
-                &flags,
-                (&info.resources, gpus),
-                (helper.clone(), mappings_sender),
-                logs,
-                &extensions,
-                csi,
-            )
-            .await?
-        }
-    };
     let (id_sender, agent_id) = watch::channel(None);
-    os::serve_dns(
-        node,
-        &flags,
-        (&helper, broken_mappings),
+    let containers = Containers {
+        flags: &flags,
+        options: &options,
+        catalogue: &catalogue,
+        extensions: &extensions,
+        resources: &info.resources,
+        gpus,
+        csi_volumes: external_volumes.as_ref(),
+        replacement: parts.containerizer,
+        helper: parts.container_helper.unwrap_or_default(),
+        docker_executor: parts.docker_executor,
         agent_id,
-        &*detector,
-        identity.credential.as_ref(),
-    )
-    .await?;
-    let containerizer =
-        os::compose_with_docker(node, &flags, &options, parts.docker_executor, containerizer).await?;
+        detector: &*detector,
+        credential: identity.credential.as_ref(),
+    };
+    let (containerizer, provisioner) = containers.start(node).await?;
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
     let mut workload = Workload::new(options, info, rng.random());
     let Recovery { initial_effects, streams, changed } =
@@ -144,17 +131,7 @@ pub(crate) async fn spawn(
             access::authorizer(&flags.access, "authorizer", &flags.authorizer, module)?
         }
     };
-    endpoint::guard_metrics(node, &authorizer);
-    let files = match parts.files {
-        Some(files) => files,
-        None => Files::start(node, Arc::clone(&authorizer))?,
-    };
-    let logging = match parts.logging {
-        Some(logging) => logging,
-        None => logging::serve(node, parts.verbosity, Arc::clone(&authorizer))?,
-    };
-    // Another daemon on this node may already serve the same `/version` response.
-    let _ = mesos_daemon::version::serve(node);
+    let (files, logging) = serve_node(node, &authorizer, parts.files, parts.logging, parts.verbosity)?;
     let work_dir = &workload.options().work_dir;
     attach_files(&files, &flags, work_dir);
     let gc = gc_options(&flags, work_dir, &files);
@@ -165,10 +142,7 @@ pub(crate) async fn spawn(
     let (finished_sender, finished) = watch::channel(None);
     let host_files = HostFiles::find(&flags);
     if let Some(path) = &host_files.socket {
-        let served = os::serve_executor_socket(node, path, &id, &flags).await;
-        served.map_err(|error| {
-            invalid("domain_socket_location")(format!("cannot listen on {}: {error}", path.display()))
-        })?;
+        serve_executor_socket(node, path, &id, &flags).await?;
     }
     if let Some(synchronizer) = Synchronizer::start(node, &flags.access, mesos_auth::Role::Agent)? {
         synchronizer.follow(Arc::clone(&detector));
@@ -226,6 +200,40 @@ pub(crate) async fn spawn(
         registered_id: id_sender,
     };
     Ok((node.spawn_as(&id, process)?, finished))
+}
+
+/// Starts the services that the daemons of a node share, unless they are given.
+fn serve_node(
+    node: &Node,
+    authorizer: &Arc<dyn Authorizer>,
+    files: Option<Files>,
+    logging: Option<Logging>,
+    verbosity: Verbosity,
+) -> Result<(Files, Logging), StartError> {
+    endpoint::guard_metrics(node, authorizer);
+    let files = match files {
+        Some(files) => files,
+        None => Files::start(node, Arc::clone(authorizer))?,
+    };
+    let logging = match logging {
+        Some(logging) => logging,
+        None => logging::serve(node, verbosity, Arc::clone(authorizer))?,
+    };
+    // Another daemon on this node may already serve the same `/version` response.
+    let _ = mesos_daemon::version::serve(node);
+    Ok((files, logging))
+}
+
+async fn serve_executor_socket(
+    node: &Node,
+    path: &Path,
+    id: &str,
+    flags: &AgentFlags,
+) -> Result<(), StartError> {
+    let served = os::serve_executor_socket(node, path, id, flags).await;
+    served.map_err(|error| {
+        invalid("domain_socket_location")(format!("cannot listen on {}: {error}", path.display()))
+    })
 }
 
 fn check_certificate(node: &Node, flags: &AgentFlags) -> Result<(), StartError> {
