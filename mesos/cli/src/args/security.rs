@@ -95,7 +95,7 @@ pub(crate) enum Security {
         #[arg(long)]
         json: bool,
     },
-    /// Validate acls.json and copy it to each node's subdirectory
+    /// Validate acls.json, add the permissions that this release needs, and copy it to each node's subdirectory
     #[command(after_help = examples::SYNC)]
     Sync(Change),
     /// Report the weaknesses of a running cluster and how to fix them

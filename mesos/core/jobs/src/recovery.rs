@@ -71,6 +71,11 @@ impl Scheduler {
         self.inventory.want_at_once(Scope::Everything);
     }
 
+    pub(crate) fn is_checking_log(&self) -> bool {
+        let identity = &self.state.identity;
+        self.verification == Verification::Pending && (identity.may_be_behind() || identity.wait.is_some())
+    }
+
     pub(crate) fn receive_inventory(
         &mut self,
         response: Result<Box<ClusterView>, InventoryError>,

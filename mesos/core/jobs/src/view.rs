@@ -147,6 +147,9 @@ pub struct ServerStatus {
     /// What the server waits for after its log was restored or lost.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting: Option<AgentWait>,
+    /// Whether the log may be outdated and has not been compared with the master yet, so that a wait may follow.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_checking_log: bool,
 }
 
 /// The agents that could contradict an outdated log. Meanwhile no instance with a volume starts, and no task stops.

@@ -86,6 +86,7 @@ impl Scheduler {
             framework_id: self.state.identity.framework_id.clone(),
             disconnected: self.disconnected_since().map(|_| self.disconnection_cause().to_owned()),
             waiting: self.agent_wait(),
+            is_checking_log: self.is_checking_log(),
             knows_features: self.inventory.knows_all_features(),
             ..ServerStatus::default()
         };

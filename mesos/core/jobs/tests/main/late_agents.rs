@@ -41,6 +41,19 @@ fn database_waits_for_the_agent_that_has_its_current_data() {
 }
 
 #[test]
+fn status_never_hides_a_wait_that_is_about_to_begin() {
+    let (mut harness, backup) = moved_after_a_backup();
+    harness.set("b", Condition::Absent).restore(backup);
+    let status = |harness: &Harness| harness.scheduler.server_status(&|_| true);
+    assert!(status(&harness).is_checking_log);
+    for _ in 0..30 {
+        harness.run(1);
+        assert!(status(&harness).is_checking_log || status(&harness).waiting.is_some());
+    }
+    assert!(!status(&harness).is_checking_log);
+}
+
+#[test]
 fn database_waits_a_minute_for_agents_that_a_restored_registry_lacks() {
     let (mut harness, backup) = moved_after_a_backup();
     let current = harness.tasks();

@@ -144,7 +144,12 @@ impl Facts {
             let mut state = mesos_jobs::State::default();
             state.replay(&client.backup().await?)?;
             self.stored_jobs = state.stored_jobs();
-            self.is_job_server_waiting = client.get::<ServerStatus>("server").await?.waiting.is_some();
+            let status: ServerStatus = client.get("server").await?;
+            anyhow::ensure!(
+                !status.is_checking_log,
+                "the job server is still comparing its log with the master; try again in a moment"
+            );
+            self.is_job_server_waiting = status.waiting.is_some();
             return Ok(());
         }
         for job in client.get::<Vec<Value>>("jobs").await? {

@@ -150,7 +150,7 @@ fn rollback_of_job(subject: &str, job: &StoredJob, release: EarlierRelease) -> O
             "rollback-job-refused",
             subject,
             format!(
-                "the job server of release {number} does not start while the job uses: {}",
+                "the job server of release {number} cannot take over while the job uses: {}",
                 keys.join(", ")
             ),
             "apply a file without these keys, or purge the job",
