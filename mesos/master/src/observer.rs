@@ -30,6 +30,9 @@ const BATCH_SIZE: usize = 16;
 /// The number of slots per ping interval across which the batches are spread.
 const SLOTS: u32 = 1500;
 
+/// How often the port of an agent is probed if the pings use the agent's own connection, and so say nothing about it.
+const PINGS_PER_PROBE: u32 = 4;
+
 impl PingSettings {
     /// Returns how far ahead of its tick a new agent is pinged, given the number of agents already watched.
     pub(crate) fn offset(self, watched: usize) -> Duration {
@@ -69,6 +72,7 @@ pub(crate) struct Observer {
     /// The time of the next ping.
     due: Option<Time>,
     timeouts: u32,
+    pings_since_probe: u32,
     /// Whether the master has been notified that the agent is unresponsive.
     reported: bool,
 }
@@ -92,6 +96,7 @@ impl Observer {
             waiting: false,
             due: None,
             timeouts: 0,
+            pings_since_probe: 0,
             reported: false,
         }
     }
@@ -150,15 +155,25 @@ impl Observer {
             self.timeouts += 1;
             self.report_if_never_responded();
             if self.connected && self.has_responded {
-                let agent = self.agent.clone();
-                self.master.tell(move |master, cx| master.probe_silent_agent(cx, &agent));
+                self.request_probe();
             }
             if self.timeouts >= self.ping_settings.timeouts_max && !self.reported {
                 self.reported = true;
                 self.notify_master(Input::PingsTimedOut);
             }
+        } else if cx.node().uses_incoming_connection(self.pid.address()) {
+            self.pings_since_probe += 1;
+            if self.pings_since_probe >= PINGS_PER_PROBE {
+                self.request_probe();
+            }
         }
         self.ping(cx);
+    }
+
+    fn request_probe(&mut self) {
+        self.pings_since_probe = 0;
+        let agent = self.agent.clone();
+        self.master.tell(move |master, cx| master.probe_agent(cx, &agent));
     }
 
     fn pong(&mut self) {

@@ -166,8 +166,8 @@ impl MasterProcess {
         }
     }
 
-    /// Records a failure if an agent that has missed a ping does not accept a new connection either.
-    pub(crate) fn probe_silent_agent(&mut self, cx: &mut Context<Self>, id: &AgentId) {
+    /// Records a failure if a registered agent does not accept a new connection.
+    pub(crate) fn probe_agent(&mut self, cx: &mut Context<Self>, id: &AgentId) {
         let Some(agent) = self.cluster.state().agent(id) else { return };
         let Ok(pid) = agent.peer.pid.parse::<Upid>() else { return };
         self.probe_port(cx, pid, Some(agent.info.hostname.clone()));

@@ -48,3 +48,17 @@ fn closed_port_is_reported_and_keeps_out_only_a_new_agent() {
     secure.until_agents(1);
     until_reported(&secure);
 }
+
+#[test]
+fn port_that_closes_after_the_registration_is_reported() {
+    let Some(mut secure) = Secure::init("") else { return };
+    let port = free_port();
+    let open = TcpListener::bind(("127.0.0.1", port)).unwrap();
+    secure.add_master("127.0.0.1", &["--agent_ping_timeout=1secs", "--max_agent_ping_timeouts=60"]);
+    secure.add_agent("127.0.0.1", &secure.masters[0].address.clone(), &[&format!("--advertise_port={port}")]);
+    until("the master", || (secure.run("agents", &[]).code == Some(0)).then_some(()));
+    secure.until_agents(1);
+    drop(open);
+    let failures = || secure.client(Some(ADMIN)).get(&secure.masters[0], "/master/connection-failures").1;
+    until("the report", || failures().find(&format!("127.0.0.1:{port}")));
+}
