@@ -484,6 +484,44 @@ fn graceful_shutdown_of_the_last_member_reports_a_tell_that_has_no_receiver() {
 }
 
 #[test]
+fn keys_save_to_a_local_store_although_the_handover_has_used_up_its_time() {
+    struct Store(Arc<Mutex<Records>>);
+    impl Process for Store {}
+
+    struct Saver(String, Pid<Store>);
+    impl Process for Saver {
+        fn initialize(&mut self, cx: &mut Context<Self>) {
+            cx.install_request(|_, _, _: Do| Vec::new());
+        }
+
+        async fn on_start(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+            Ok(self.1.ask(|_, _| ()).await?)
+        }
+
+        async fn on_stop(&mut self, cx: &mut Context<Self>) -> Result<(), Failure> {
+            cx.node().clock().sleep(Duration::from_millis(100)).await?;
+            let key = self.0.clone();
+            Ok(self.1.ask(move |store, _| _ = store.0.lock().saved.insert(key, Vec::new())).await?)
+        }
+    }
+
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let (id, cluster) = fixture.prepare(fixture.builder());
+    let store = fixture.sim.get(id).unwrap().spawn(Store(Arc::clone(&fixture.records)));
+    let savers = cluster.keyed("savers", LIMIT, move |it| Saver(it.key().to_owned(), store.clone())).unwrap();
+    fixture.wait(cluster.join()).unwrap();
+    keys(10).for_each(|key| drop(fixture.wait(savers.get(key).ask(&Do::Hang)).unwrap()));
+    // The member waits for this client until its lease has expired.
+    let (client_id, client) = fixture.client();
+    assert!(fixture.sim.wait(Duration::from_millis(100), client.leave()).is_none());
+    fixture.crash(client_id);
+    let stop = fixture.sim.get(id).unwrap().shutdown_gracefully(TTL / 2);
+    assert!(fixture.wait(stop));
+    assert_eq!(fixture.records.lock().saved.len(), 10);
+}
+
+#[test]
 fn last_member_handles_its_queued_messages_before_it_leaves() {
     let mut sim = Simulation::new(0);
     let mut fixture = Fixture::new(&mut sim);

@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use tracing::warn;
 
 use super::{Node, sort};
+use crate::Promise;
 use crate::future::take_abandoned_reply;
 use crate::pid::AnyProcess;
 
@@ -48,7 +49,6 @@ impl Node {
     /// Shuts down the node after its actors have finished their work. Returns `false` if `timeout` expired on
     /// the node's clock first, or if work was abandoned:
     ///
-    /// * A [handover](Node::add_handover) did not finish.
     /// * An actor stopped without sending a reply that a caller was waiting for.
     /// * A child exceeded its shutdown timeout, an actor's `on_stop` failed, or a keyed actor with a
     ///   [hook for unclean exits](crate::keyed::KeyedBuilder::on_unclean_exit) failed.
@@ -86,7 +86,7 @@ impl Node {
         let shutdown: Pin<Box<dyn Future<Output = bool> + Send>> = Box::pin(async move {
             let began = node.now();
             node.inner.drain.draining.send_replace(true);
-            let handover_time = node.hand_over(timeout).await;
+            let handover_time = node.hand_over(timeout / 2).await;
             let mut idle_since = None;
             let drain_time = (timeout / 2).saturating_sub(handover_time);
             node.clock().timeout(drain_time, node.drain(&mut idle_since)).await;
@@ -112,9 +112,11 @@ impl Node {
     /// Adds work that a [graceful shutdown](Node::shutdown_gracefully) does while all actors still run, such as moving
     /// their state to other nodes. Each call of that method calls `handover`.
     ///
-    /// Handovers begin at once, run one after another, and are dropped when a quarter of the timeout is left. Until
-    /// then, the node's routers keep receiving asks from other nodes. The argument is a future that waits, for at most
-    /// a quarter of the timeout, until the node has handled its HTTP requests and queued messages.
+    /// Handovers begin at once and run one after another. Until they have finished, the node's routers keep receiving
+    /// asks from other nodes. After half of the timeout, actors are asked to stop although a handover still runs.
+    ///
+    /// The argument is a future that waits until the node has handled its HTTP requests and queued messages, or that
+    /// half has passed.
     ///
     /// The node keeps `handover` until it is dropped, so the function should not own the node.
     ///
@@ -146,27 +148,29 @@ impl Node {
         drain.is_handover_pending.store(true, Ordering::Release);
     }
 
-    /// Runs the handovers, if there are any, and returns how long that took.
-    async fn hand_over(&self, timeout: Duration) -> Duration {
+    /// Starts the handovers, if there are any, and waits for them for at most `limit`. Returns how long it has waited.
+    async fn hand_over(&self, limit: Duration) -> Duration {
         let handovers = self.inner.drain.handovers.lock().clone();
         if handovers.is_empty() {
             return Duration::ZERO;
         }
-        let began = self.now();
-        let running = async {
+        let (began, node, unfinished) = (self.now(), self.clone(), self.reply_in_flight());
+        let running = self.run(async move {
             for handover in handovers {
-                let node = self.clone();
+                let node = node.clone();
                 let drained = async move {
-                    node.clock().timeout(timeout / 4, node.drain_mailboxes()).await;
+                    let time_left = limit.saturating_sub(node.now() - began);
+                    node.clock().timeout(time_left, node.drain_mailboxes()).await;
                 };
                 handover(Box::pin(drained)).await;
             }
-        };
-        if self.clock().timeout(timeout - timeout / 4, running).await.is_none() {
-            warn!(?timeout, "a handover has not finished in three quarters of the shutdown's timeout");
-            self.note_abandoned_work();
-        }
-        self.inner.drain.is_handover_pending.store(false, Ordering::Release);
+            node.inner.drain.is_handover_pending.store(false, Ordering::Release);
+            drop(unfinished);
+        });
+        // A timeout would cancel the task if it owned its future.
+        let (finished, has_finished) = Promise::pair();
+        running.on_any(move |_| finished.set(()));
+        self.clock().timeout(limit, has_finished).await;
         self.now() - began
     }
 
