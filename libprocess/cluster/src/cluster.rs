@@ -41,6 +41,7 @@ impl Cluster {
             shards: Default::default(),
             awaited: Default::default(),
             outbox: Default::default(),
+            terminated_shards: Default::default(),
             departure: Default::default(),
             refresh: Default::default(),
             refresh_requests: Default::default(),
@@ -151,7 +152,7 @@ impl Cluster {
     }
 
     /// Hands all shards over to the other members, after their actors have handled the accepted requests and run
-    /// `on_stop`. Afterward, this node's asks fail.
+    /// `on_stop`. It then waits for this node's tells and asks in flight, and later ones fail.
     ///
     /// If all members leave at once, the last to begin takes over until the others have delivered their tells.
     ///

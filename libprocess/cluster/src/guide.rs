@@ -41,7 +41,10 @@
 //! example one that stores an ID of each request.
 //!
 //! The [stop timeout](crate::ClusterBuilder::stop_timeout) limits a handover. An `on_stop` should not ask other
-//! keys, because they may be waiting for the same handover.
+//! keys, because they may be waiting for the same handover. In a graceful shutdown, the stop hooks of the node's other
+//! actors have only 200 milliseconds to send requests to keys.
+//!
+//! To stop a whole service, let the clients leave first: the last member waits only for nodes that have begun to leave.
 //!
 //! # Loading and saving
 //!

@@ -183,12 +183,11 @@ impl ClusterPid {
         Ok(Message { name, payload, mode: Mode::Ask })
     }
 
-    fn ask_encoded(
-        mut self,
-        message: Result<Message, AskError>,
-    ) -> BoxFuture<'static, Result<Bytes, AskError>> {
+    fn ask_encoded(self, message: Result<Message, AskError>) -> BoxFuture<'static, Result<Bytes, AskError>> {
         Box::pin(async move {
             let message = message?;
+            let _pending = self.shared().outbox.begin_ask()?;
+            let mut timeout = self.timeout;
             if let Some(delivered) = self.shared().outbox.barrier(&self) {
                 let (clock, began) = (self.shared().node.clock(), self.shared().node.now());
                 let waited = clock.timeout(self.timeout, delivered).await;
@@ -197,17 +196,21 @@ impl ClusterPid {
                         AskError::NotSent("earlier messages to the key are still queued".to_owned())
                     })?
                     .ok();
-                self.timeout = self.timeout.saturating_sub(clock.now() - began);
+                timeout = timeout.saturating_sub(clock.now() - began);
             }
-            self.deliver(&message).await
+            self.deliver_within(timeout, &message).await
         })
     }
 
     /// Sends a request until an owner takes it.
     pub(crate) async fn deliver(&self, message: &Message) -> Result<Bytes, AskError> {
+        self.deliver_within(self.timeout, message).await
+    }
+
+    async fn deliver_within(&self, timeout: Duration, message: &Message) -> Result<Bytes, AskError> {
         let Shared { node, routes, settings, refresh, .. } = &**self.shared();
         let (shard, began) = (shard_of(&self.key, settings.shards), node.now());
-        let (mut left, mut delay) = (self.timeout, RETRY_DELAY_MIN);
+        let (mut left, mut delay) = (timeout, RETRY_DELAY_MIN);
         loop {
             let (owner, version, is_closed) =
                 routes.read(|routes| (routes.owner(shard), routes.version, routes.is_closed));
@@ -225,7 +228,7 @@ impl ClusterPid {
             if routes.update_quietly(|routes| routes.may_refresh(node.now(), settings.lease_ttl / 20)) {
                 refresh.notify_one();
             }
-            let time_left = || self.timeout.saturating_sub(node.now() - began);
+            let time_left = || timeout.saturating_sub(node.now() - began);
             node.clock()
                 .timeout(delay.min(time_left()), routes.wait_until(|routes| routes.version != version))
                 .await;
@@ -233,7 +236,7 @@ impl ClusterPid {
             if left.is_zero() {
                 return Err(AskError::NotSent(match refusal {
                     None if version == 0 => "this node has not joined the cluster".to_owned(),
-                    None => format!("shard {shard} had no owner for {:?}", self.timeout),
+                    None => format!("shard {shard} had no owner for {timeout:?}"),
                     Some((owner, AskError::NotSent(cause))) => {
                         format!("cannot connect to {}: {cause}", owner.router)
                     }

@@ -31,6 +31,8 @@ struct State {
     /// The number of messages so far that have been handled or have failed.
     finished: u64,
     failures: u64,
+    /// The number of asks that wait for their replies.
+    asks: usize,
     is_closed: bool,
 }
 
@@ -47,7 +49,39 @@ enum Item {
     Barrier(Promise<()>),
 }
 
+/// Counts an ask as waiting for its reply.
+pub(crate) struct PendingAsk<'a>(&'a Outbox);
+
+impl Drop for PendingAsk<'_> {
+    fn drop(&mut self) {
+        let signal = &self.0.0;
+        let is_awaited = signal.update_quietly(|state| {
+            state.asks -= 1;
+            state.is_closed
+        });
+        if is_awaited {
+            signal.update(|_| ());
+        }
+    }
+}
+
 impl Outbox {
+    pub(crate) fn begin_ask(&self) -> Result<PendingAsk<'_>, AskError> {
+        self.0.update_quietly(|state| {
+            if state.is_closed {
+                return Err(has_left());
+            }
+            state.asks += 1;
+            Ok(PendingAsk(self))
+        })
+    }
+
+    /// Once the outbox is closed, waits for the replies to earlier asks, for at most the stop timeout.
+    pub(crate) async fn wait_for_asks(&self, shared: &Shared) {
+        let answered = self.0.wait_until(|state| state.asks == 0);
+        shared.node.clock().timeout(shared.settings.stop_timeout, answered).await;
+    }
+
     pub(crate) fn push(&self, to: ClusterPid, message: Message) -> Result<(), AskError> {
         let (id, shared) = (to.id(), to.shared().clone());
         let is_first = self.0.update_quietly(|state| {
@@ -124,7 +158,7 @@ impl Outbox {
         })
     }
 
-    /// Rejects further messages.
+    /// Rejects further messages and asks.
     pub(crate) fn close(&self) {
         self.0.update_quietly(|state| state.is_closed = true);
     }

@@ -215,10 +215,11 @@ impl Shard {
         if shared.node.clock().timeout(timeout, self.drain(shared)).await != Some(true) {
             warn!(shard = self.id, "stopping the actors of a shard although requests are in flight");
         }
-        let stops: Vec<_> = self.close(Stage::Stopping).iter().map(|host| host.shutdown()).collect();
+        let stops: Vec<_> =
+            self.close(Stage::Stopping).into_iter().map(|(kind, host)| (kind, host.shutdown())).collect();
         let mut outcome = Ok(());
-        for stop in stops {
-            outcome = outcome.and(stop.await.map_err(|error| error.to_string()));
+        for (kind, stop) in stops {
+            outcome = outcome.and(stop.await.map_err(|error| format!("kind '{kind}': {error}")));
         }
         self.close(Stage::Released);
         outcome
@@ -254,14 +255,14 @@ impl Shard {
 
     /// Stops the actors without their stop hooks, because another node may own the shard soon.
     pub(crate) fn terminate(&self) {
-        self.close(Stage::Released).iter().for_each(|host| host.terminate());
+        self.close(Stage::Released).iter().for_each(|(_, host)| host.terminate());
     }
 
-    /// Sends the held requests back to their callers, which try the next owner, and returns the hosts.
-    fn close(&self, stage: Stage) -> Vec<Arc<dyn Host>> {
+    /// Sends the held requests back to their callers, which try the next owner, and returns the hosts by kind.
+    fn close(&self, stage: Stage) -> Vec<(String, Arc<dyn Host>)> {
         let mut state = self.state.lock();
         let (hosts, held) = (
-            state.hosts.values().map(|(host, _)| Arc::clone(host)).collect(),
+            state.hosts.iter().map(|(kind, (host, _))| (kind.clone(), Arc::clone(host))).collect(),
             std::mem::take(&mut state.held),
         );
         if state.stage != Stage::Released {

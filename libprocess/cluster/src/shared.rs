@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
 use libprocess::Node;
 use libprocess::remote::{AskError, RawRequest};
@@ -20,6 +20,7 @@ use crate::routes::Routes;
 use crate::shard::Shard;
 use crate::signal::Signal;
 use crate::store::LeaseStore;
+use crate::view::Holding;
 
 /// The id under which a node receives the requests of its cluster.
 pub(crate) const ROUTER_ID: &str = "__cluster__";
@@ -36,6 +37,8 @@ pub(crate) struct Shared {
     /// The number of [`Awaited`] values.
     pub(crate) awaited: AtomicUsize,
     pub(crate) outbox: Outbox,
+    /// The number of shards so far whose actors were terminated without their stop hooks.
+    pub(crate) terminated_shards: AtomicU64,
     pub(crate) departure: Signal<Departure>,
     /// Has the node list the store now.
     pub(crate) refresh: Notify,
@@ -152,7 +155,14 @@ impl Shared {
     /// Stops all actors at once.
     pub(crate) fn terminate_shards(&self) {
         let shards = std::mem::take(&mut *self.shards.write());
-        shards.values().for_each(|shard| shard.terminate());
+        shards.values().for_each(|shard| self.terminate_shard(shard));
+    }
+
+    pub(crate) fn terminate_shard(&self, shard: &Shard) {
+        if shard.holding() != Holding::Released {
+            self.terminated_shards.fetch_add(1, Ordering::Relaxed);
+        }
+        shard.terminate();
     }
 
     /// Only the first call has an effect.

@@ -354,6 +354,36 @@ fn tell_outlasts_a_slow_handler_and_its_loss_fails_the_leave() {
 }
 
 #[test]
+fn leave_reports_a_lease_that_is_lost_while_it_waits_for_tells() {
+    for uses_leave in [true, false] {
+        let mut sim = Simulation::new(0);
+        let mut fixture = Fixture::new(&mut sim);
+        let [(other, _), (id, cluster)] = fixture.members();
+        cluster.keys("lists").get(fixture.key_on(&cluster, other)).try_tell(&Do::Sleep(3 * TTL)).unwrap();
+        let mut stop = if uses_leave {
+            cluster.leave().map(|outcome| outcome.is_ok()).boxed_local()
+        } else {
+            fixture.shut_down(id).boxed_local()
+        };
+        fixture.sim.partition(id, fixture.store_node);
+        assert_eq!(fixture.sim.wait(TTL, &mut stop), None);
+        fixture.sim.heal();
+        assert!(!fixture.wait(stop));
+    }
+}
+
+#[test]
+fn leave_waits_for_the_replies_to_its_own_asks() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    fixture.members::<1>();
+    let (id, client) = fixture.client();
+    let reply = fixture.sim.get(id).unwrap().run(client.keys("lists").get("key").ask(&Do::Sleep(2 * TTL)));
+    fixture.wait(client.leave()).unwrap();
+    assert_eq!(reply.now_or_never(), Some(Ok(Ok(Vec::new()))));
+}
+
+#[test]
 fn leave_during_an_outage_of_the_store_still_runs_the_stop_hooks() {
     let mut sim = Simulation::new(0);
     let mut fixture = Fixture::new(&mut sim);

@@ -4,6 +4,7 @@
 //! sending requests to the other members, until the shutdown stops the [`Guard`].
 
 use std::pin::pin;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 
 use futures::future::{BoxFuture, select};
@@ -15,8 +16,8 @@ use crate::view::Role;
 
 #[derive(Default)]
 pub(crate) struct Departure {
-    /// The number of tells that had failed when a graceful shutdown began its handover.
-    failures_before_shutdown: Option<u64>,
+    /// Present once a graceful shutdown has begun its handover.
+    losses_before_shutdown: Option<Losses>,
     /// In a graceful shutdown, waits for the node's other work, which may still need the keys of the last member.
     drained: Option<BoxFuture<'static, ()>>,
     /// Whether something waits for the end of the leave.
@@ -28,6 +29,34 @@ pub(crate) struct Departure {
     pub(super) is_handed_over: bool,
 }
 
+/// What a node has lost up to some moment. A leave reports what is lost after its start.
+#[derive(Clone, Copy)]
+struct Losses {
+    tells: u64,
+    shards: u64,
+}
+
+impl Losses {
+    fn of(shared: &Shared) -> Self {
+        Self { tells: shared.outbox.failures(), shards: shared.terminated_shards.load(Ordering::Relaxed) }
+    }
+
+    fn check_none_since(self, shared: &Shared) -> Result<(), Error> {
+        let shards = Self::of(shared).shards - self.shards;
+        if shards > 0 {
+            return Err(Error::UncleanLeave(format!(
+                "it has lost {shards} shards, whose actors were terminated without their stop hooks"
+            )));
+        }
+        match shared.outbox.undelivered_since(self.tells) {
+            0 => Ok(()),
+            count => {
+                Err(Error::UncleanLeave(format!("{count} queued tells have failed or were not delivered")))
+            }
+        }
+    }
+}
+
 /// Ends the leave in a graceful shutdown, and stops serving in any other.
 pub(crate) struct Guard(pub(crate) Arc<Shared>);
 
@@ -35,12 +64,12 @@ impl Process for Guard {
     const ID_PREFIX: &'static str = "cluster";
 
     async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
-        let failures = self.0.departure.update(|departure| {
+        let losses = self.0.departure.update(|departure| {
             departure.is_node_stopping = true;
-            departure.failures_before_shutdown
+            departure.losses_before_shutdown
         });
-        let failures = failures.unwrap_or_else(|| self.0.outbox.failures());
-        Ok(finish(&self.0, failures).await?)
+        let losses = losses.unwrap_or_else(|| Losses::of(&self.0));
+        Ok(finish(&self.0, losses).await?)
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
@@ -49,9 +78,9 @@ impl Process for Guard {
 }
 
 pub(crate) async fn leave(shared: &Shared) -> Result<(), Error> {
-    let failures = shared.outbox.failures();
+    let losses = Losses::of(shared);
     flush_while_serving(shared).await;
-    finish(shared, failures).await
+    finish(shared, losses).await
 }
 
 pub(crate) async fn hand_over_for_shutdown(shared: Weak<Shared>, drained: BoxFuture<'static, ()>) {
@@ -59,9 +88,9 @@ pub(crate) async fn hand_over_for_shutdown(shared: Weak<Shared>, drained: BoxFut
     if shared.phase.read(Phase::has_ended) {
         return;
     }
-    let failures = shared.outbox.failures();
+    let losses = Losses::of(&shared);
     shared.departure.update(|departure| {
-        departure.failures_before_shutdown.get_or_insert(failures);
+        departure.losses_before_shutdown.get_or_insert(losses);
         departure.drained = Some(drained);
     });
     flush_while_serving(&shared).await;
@@ -100,8 +129,8 @@ fn begin(shared: &Shared) -> Phase {
     before
 }
 
-/// `failures` is the number of tells that had failed when the leave was requested.
-async fn finish(shared: &Shared, failures: u64) -> Result<(), Error> {
+/// `losses` are those from before the leave was requested.
+async fn finish(shared: &Shared, losses: Losses) -> Result<(), Error> {
     let was_awaited =
         shared.departure.update(|departure| std::mem::replace(&mut departure.is_end_awaited, true));
     let before = begin(shared);
@@ -109,16 +138,11 @@ async fn finish(shared: &Shared, failures: u64) -> Result<(), Error> {
         .phase
         .wait_for(|phase| if let Phase::Ended(outcome) = phase { Some(outcome.clone()) } else { None })
         .await;
-    let is_from_shutdown = shared.departure.read(|departure| departure.failures_before_shutdown.is_some());
+    let is_from_shutdown = shared.departure.read(|departure| departure.losses_before_shutdown.is_some());
     match outcome {
         Err(error @ Error::UncleanLeave(_)) => Err(error),
         // A node that could not join has nothing to hand over, and one that has left has reported its losses.
         _ if before.has_ended() && (was_awaited || !is_from_shutdown) => Ok(()),
-        _ => match shared.outbox.undelivered_since(failures) {
-            0 => Ok(()),
-            count => {
-                Err(Error::UncleanLeave(format!("{count} queued tells have failed or were not delivered")))
-            }
-        },
+        _ => losses.check_none_since(shared),
     }
 }

@@ -188,7 +188,7 @@ impl<'a> Reconciler<'a> {
             Step::HandOver => self.hand_over(shard?),
             Step::Forget => {
                 self.shared.shards.write().remove(&id);
-                shard?.terminate();
+                self.shared.terminate_shard(&*shard?);
                 return self.take_step(view, id);
             }
         }
@@ -280,7 +280,7 @@ impl<'a> Reconciler<'a> {
             // The stop hooks of the node's other actors may have begun just now.
             self.term.sleep(LINGER).await;
             outbox.close();
-            outbox.flush(self.shared).await;
+            join(outbox.flush(self.shared), outbox.wait_for_asks(self.shared)).await;
         });
         join(lingering, select(sending, no_members)).await;
         outbox.close();
