@@ -28,7 +28,7 @@ use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fi
 use super::pull_progress;
 use super::status::{describe, exit_status, is_command_exit, is_last};
 use crate::address::Address;
-use crate::api::Api;
+use crate::api::{Api, RequestError};
 use crate::args::{Master, Run};
 use crate::leader::Leader;
 use crate::os::Interrupts;
@@ -44,6 +44,8 @@ const FORCED_REPORT_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// Time that the master waits for this framework to reconnect before it kills the task.
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(10);
+
+const REJECTION_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// Runs one command as a task, on an existing cluster or a temporary one. The temporary cluster's directory
 /// is stored in `directory`, and may be written to until the runtime has shut down.
@@ -102,8 +104,23 @@ pub(super) fn framework(name: &str, role: &str, user: &str) -> FrameworkInfo {
 async fn connect(args: &Run, leader: &Leader) -> anyhow::Result<(Address, Api, Option<Volumes>)> {
     let master = leader.address(args.timeout).await?;
     let api = Api::new("master", " (--master)", master.clone(), args.timeout).with_credentials(&args.login);
+    check_certificate_is_accepted(&api).await?;
     let volumes = Volumes::find(&api, args).await?;
     Ok((master, api, volumes))
+}
+
+/// A master that is down is worth waiting for, but one that ends every TLS connection has rejected the certificate.
+async fn check_certificate_is_accepted(master: &Api) -> anyhow::Result<()> {
+    let rejection = async || {
+        let error = master.require_master().await.err()?;
+        matches!(error.downcast_ref(), Some(RequestError::NoResponse(_))).then_some(error)
+    };
+    if !master.url("/").starts_with("https:") || rejection().await.is_none() {
+        return Ok(());
+    }
+    // It may just have exited.
+    tokio::time::sleep(REJECTION_RETRY_DELAY).await;
+    rejection().await.map_or(Ok(()), Err)
 }
 
 async fn follow(

@@ -111,8 +111,15 @@ fn secrets_certificates_and_acls_change_without_a_restart() {
     let new = clients();
     expect(&old, [0, 401]);
     expect(&new, [200, 200]);
+    let copied = std::process::Command::new("cp")
+        .args(["-a", "security/operators/ann", "security/operators/former"])
+        .current_dir(secure.scratch.path())
+        .status();
+    assert!(copied.unwrap().success());
     secure.succeed("security remove ann", &[]);
     expect(&new, [0, 401]);
+    let run = crate::harness::finish(&mut secure.command_of("former", "run --master MASTER true", &[]));
+    assert!(run.code != Some(0) && run.stderr.contains("certificate is revoked or expired"), "{run:?}");
 }
 
 #[test]
