@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use futures::FutureExt;
 use libprocess::{Node, Process};
 
 use crate::builder::Settings;
@@ -41,6 +42,7 @@ impl Cluster {
             shards: Default::default(),
             awaited: Default::default(),
             outbox: Default::default(),
+            unclean_exits: Default::default(),
             terminated_shards: Default::default(),
             departure: Default::default(),
             refresh: Default::default(),
@@ -56,7 +58,7 @@ impl Cluster {
         node.install_router(ROUTER_ID, router).map_err(Error::Spawn)?;
         node.spawn(Guard(Arc::clone(&shared)));
         let leaving = Arc::downgrade(&shared);
-        node.add_handover(move |drained| member::hand_over_for_shutdown(leaving.clone(), drained));
+        node.add_handover(move |drained| member::hand_over_for_shutdown(leaving.clone(), drained).map(Ok));
         Ok(Self(shared))
     }
 
@@ -161,6 +163,11 @@ impl Cluster {
     /// # Errors
     ///
     /// Fails if an actor has not stopped cleanly, a queued tell has failed, or the lease was lost meanwhile. The node has left even then.
+    ///
+    /// # Cancel safety
+    ///
+    /// If the future is dropped, the node may still leave. Call this again to finish: each call reports everything that
+    /// was lost since the first.
     pub async fn leave(&self) -> Result<(), Error> {
         member::leave(&self.0).await
     }

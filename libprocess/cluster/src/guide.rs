@@ -41,10 +41,17 @@
 //! example one that stores an ID of each request.
 //!
 //! The [stop timeout](crate::ClusterBuilder::stop_timeout) limits a handover. An `on_stop` should not ask other
-//! keys, because they may be waiting for the same handover. In a graceful shutdown, the stop hooks of the node's other
-//! actors have only 200 milliseconds to send requests to keys.
+//! keys, because they may be waiting for the same handover.
+//!
+//! # Stopping a node
+//!
+//! In a graceful shutdown, the keys stop before the node's other actors, whose stop hooks therefore cannot rely on any
+//! key. Send the last requests of such an actor in a [handover](libprocess::Node::add_handover) that you add after
+//! building the cluster, so that it runs before the cluster's own.
 //!
 //! To stop a whole service, let the clients leave first: the last member waits only for nodes that have begun to leave.
+//! A tell that is queued for a key whose actor is stopping starts that actor again on the last member. Allow a timeout
+//! of twice the time of a stop hook for that.
 //!
 //! # Loading and saving
 //!

@@ -8,7 +8,7 @@ use std::time::Duration;
 use libprocess::keyed::Keyed;
 use libprocess::remote::RawRequest;
 use libprocess::supervision::Shutdown;
-use libprocess::{Address, Future, Process};
+use libprocess::{Address, Exit, Future, Process};
 
 use crate::shard::{Shard, Ticket};
 use crate::shared::Shared;
@@ -102,10 +102,12 @@ impl<P: Process> Kind for TypedKind<P> {
     fn host(&self, activations: Activations) -> Arc<dyn Host> {
         let (node, stop_timeout) =
             (activations.shared.node.clone(), activations.shared.settings.stop_timeout);
+        let shared = Arc::clone(&activations.shared);
+        let count_exit = move |_: &String, _: &Exit| _ = shared.unclean_exits.fetch_add(1, Ordering::Relaxed);
         let create = Arc::clone(&self.create);
         let create = move |key: &String| create(activations.next(key));
         let builder = Keyed::builder(self.idle_timeout.unwrap_or(Duration::MAX), create);
-        Arc::new(builder.shutdown(Shutdown::Within(stop_timeout)).spawn(&node))
+        Arc::new(builder.on_unclean_exit(count_exit).shutdown(Shutdown::Within(stop_timeout)).spawn(&node))
     }
 }
 

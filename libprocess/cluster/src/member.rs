@@ -1,6 +1,7 @@
 //! The task that keeps a node in its cluster, from the join to the leave.
 
 mod departure;
+mod farewell;
 mod reconciler;
 mod term;
 

@@ -202,24 +202,29 @@ impl Shard {
         }
     }
 
-    /// Stops admitting requests. [`Shard::hand_over`] must follow.
+    /// Stops admitting requests. [`Shard::finish_requests`] must follow.
     pub(crate) fn begin_handover(&self) {
         let mut state = self.state.lock();
         state.stage = Stage::Draining;
         state.close_if_drained();
     }
 
-    /// Lets the requests in flight finish, and stops the actors. Returns the cause if a stop has failed.
-    pub(crate) async fn hand_over(self: &Arc<Self>, shared: &Shared) -> Result<(), String> {
+    /// Lets the requests in flight finish. [`Shard::stop_actors`] must follow.
+    pub(crate) async fn finish_requests(self: &Arc<Self>, shared: &Shared) {
         let timeout = shared.settings.stop_timeout.saturating_mul(STOP_TIMEOUTS_MAX);
         if shared.node.clock().timeout(timeout, self.drain(shared)).await != Some(true) {
             warn!(shard = self.id, "stopping the actors of a shard although requests are in flight");
         }
+    }
+
+    /// Returns the cause if a stop has failed.
+    pub(crate) async fn stop_actors(&self) -> Result<(), String> {
         let stops: Vec<_> =
             self.close(Stage::Stopping).into_iter().map(|(kind, host)| (kind, host.shutdown())).collect();
         let mut outcome = Ok(());
         for (kind, stop) in stops {
-            outcome = outcome.and(stop.await.map_err(|error| format!("kind '{kind}': {error}")));
+            outcome = outcome
+                .and(stop.await.map_err(|error| format!("kind '{kind}' in shard {}: {error}", self.id)));
         }
         self.close(Stage::Released);
         outcome

@@ -39,6 +39,8 @@ pub(crate) struct Shared {
     pub(crate) outbox: Outbox,
     /// The number of shards so far whose actors were terminated without their stop hooks.
     pub(crate) terminated_shards: AtomicU64,
+    /// The number of actors so far that have exited without completing their stop hooks.
+    pub(crate) unclean_exits: AtomicU64,
     pub(crate) departure: Signal<Departure>,
     /// Has the node list the store now.
     pub(crate) refresh: Notify,

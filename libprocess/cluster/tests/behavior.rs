@@ -33,6 +33,8 @@ enum Do {
     TellAndAsk(String),
     /// Tells the first key to do the same with the rest. The last key appends.
     Pass(Vec<String>),
+    /// Exits without its stop hook.
+    Exit,
     Hang,
     Pad(String),
 }
@@ -59,6 +61,7 @@ struct Records {
     running: BTreeMap<String, SocketAddr>,
     tokens: BTreeMap<String, FencingToken>,
     hanging: usize,
+    extra_stop_time: Duration,
 }
 
 /// Saves only when it stops, and fails if its key has another actor.
@@ -116,6 +119,7 @@ impl List {
                 }
                 None => self.items.push(0),
             },
+            Do::Exit => cx.fail("intended"),
             Do::Hang => {
                 self.records.lock().hanging += 1;
                 let _hanging = Hanging(Arc::clone(&self.records));
@@ -137,7 +141,8 @@ impl Process for List {
     }
 
     async fn on_stop(&mut self, cx: &mut Context<Self>) -> Result<(), Failure> {
-        cx.node().clock().sleep(Duration::from_millis(100)).await?;
+        let time = Duration::from_millis(100) + self.records.lock().extra_stop_time;
+        cx.node().clock().sleep(time).await?;
         self.records.lock().saved.insert(self.activation.key().to_owned(), self.items.clone());
         Ok(())
     }
@@ -451,6 +456,62 @@ fn nodes_that_stop_together_deliver_their_tells_to_each_other() {
         }
         assert_eq!(owned.map(|key| fixture.records.lock().saved[&key].len()), [60; 3]);
     });
+}
+
+#[test]
+fn members_that_stop_together_run_their_stop_hooks_at_the_same_time() {
+    check(0..4, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let members = fixture.members::<3>();
+        let lists = members[0].1.keys("lists");
+        keys(30).for_each(|key| drop(fixture.wait(lists.get(key).ask(&Do::Append(0))).unwrap()));
+        fixture.records.lock().extra_stop_time = Duration::from_secs(8);
+        let stops =
+            members.map(|(id, _)| fixture.sim.get(id).unwrap().shutdown_gracefully(Duration::from_secs(10)));
+        assert_eq!(fixture.wait(futures::future::join_all(stops)), [true; 3]);
+        assert!(keys(30).all(|key| fixture.records.lock().saved.contains_key(&key)));
+    });
+}
+
+#[test]
+fn dropped_shutdown_does_not_hold_the_last_member() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(first, _), (_, last)] = fixture.members();
+    let stop = fixture.shut_down(first);
+    assert_eq!(fixture.sim.wait(Duration::from_millis(50), stop), None);
+    assert_eq!(fixture.sim.wait(TTL, last.leave()), Some(Ok(())));
+}
+
+#[test]
+fn later_handover_can_use_the_keys_and_its_failure_is_reported() {
+    for fails in [false, true] {
+        let mut sim = Simulation::new(0);
+        let mut fixture = Fixture::new(&mut sim);
+        let [(id, cluster)] = fixture.members();
+        let (node, list) = (fixture.sim.get(id).unwrap(), cluster.keys("lists").get("key"));
+        node.add_handover(move |_| list.ask(&Do::Append(1)).map(|reply| Ok(reply.map(drop)?)));
+        node.add_handover(move |_| async move { if fails { Err("intended".into()) } else { Ok(()) } });
+        let stop = fixture.shut_down(id);
+        assert_eq!(fixture.wait(stop), !fails);
+        assert_eq!(fixture.records.lock().saved["key"], [1]);
+    }
+}
+
+#[test]
+fn every_leave_reports_an_actor_that_has_exited_without_its_stop_hook_since_the_first() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let [(_, cluster)] = fixture.members();
+    let list = cluster.keys("lists").get("key");
+    assert!(list.tell(&Do::Sleep(TTL)) && list.tell(&Do::Exit));
+    assert_eq!(fixture.sim.wait(TTL / 2, cluster.leave()), None);
+    fixture.sim.run_for(TTL);
+    for _ in 0..2 {
+        assert!(
+            matches!(fixture.wait(cluster.leave()), Err(Error::UncleanLeave(cause)) if cause.contains("1 actors"))
+        );
+    }
 }
 
 #[test]

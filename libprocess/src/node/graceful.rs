@@ -12,15 +12,18 @@ use tokio::sync::watch;
 use tracing::warn;
 
 use super::{Node, sort};
-use crate::Promise;
 use crate::future::take_abandoned_reply;
-use crate::pid::AnyProcess;
+use crate::pid::{AnyProcess, Stage};
+use crate::{Failure, Promise};
 
 /// Limits the passes over all mailboxes, because actors may keep each other busy forever.
 const DRAIN_PASSES_MAX: usize = 16;
 
 /// How long a terminated actor may take to exit before it counts as stuck in a handler.
 const STUCK_AFTER: Duration = Duration::from_secs(1);
+
+/// How often a pass that ignores stop hooks checks whether an actor has entered one.
+const STOP_HOOK_CHECK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Keeps the deadline of a shutdown without a limit within the range of a time.
 const DEADLINE_MAX: Duration = Duration::from_secs(365 * 24 * 3600);
@@ -39,8 +42,15 @@ pub(super) struct Drain {
     is_handover_pending: AtomicBool,
 }
 
-type Work = Pin<Box<dyn Future<Output = ()> + Send>>;
-type Handover = Arc<dyn Fn(Work) -> Work + Send + Sync>;
+type Work<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+type Handover = Arc<dyn Fn(Work<()>) -> Work<Result<(), Failure>> + Send + Sync>;
+
+/// What a pass over the mailboxes does about an actor that is in its stop hook.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum StopHooks {
+    Await,
+    Ignore,
+}
 
 /// A guard for a request, a reply or queued messages, for which a graceful shutdown waits.
 pub(crate) struct InFlight(#[expect(dead_code, reason = "held only to be dropped")] watch::Receiver<bool>);
@@ -49,6 +59,7 @@ impl Node {
     /// Shuts down the node after its actors have finished their work. Returns `false` if `timeout` expired on
     /// the node's clock first, or if work was abandoned:
     ///
+    /// * A [handover](Node::add_handover) failed or panicked.
     /// * An actor stopped without sending a reply that a caller was waiting for.
     /// * A child exceeded its shutdown timeout, an actor's `on_stop` failed, or a keyed actor with a
     ///   [hook for unclean exits](crate::keyed::KeyedBuilder::on_unclean_exit) failed.
@@ -112,11 +123,14 @@ impl Node {
     /// Adds work that a [graceful shutdown](Node::shutdown_gracefully) does while all actors still run, such as moving
     /// their state to other nodes. Each call of that method calls `handover`.
     ///
-    /// Handovers begin at once and run one after another. Until they have finished, the node's routers keep receiving
-    /// asks from other nodes. After half of the timeout, actors are asked to stop although a handover still runs.
+    /// Handovers begin at once and run one after another, the one that was added last first. One that fails or panics
+    /// makes the shutdown return `false`, and the others still run.
+    ///
+    /// Until they have finished, the node's routers keep receiving asks from other nodes. After half of the timeout, actors
+    /// are asked to stop although a handover still runs.
     ///
     /// The argument is a future that waits until the node has handled its HTTP requests and queued messages, or that
-    /// half has passed.
+    /// half has passed. It does not wait for stop hooks.
     ///
     /// The node keeps `handover` until it is dropped, so the function should not own the node.
     ///
@@ -130,7 +144,7 @@ impl Node {
     ///     let sender = sender.clone();
     ///     async move {
     ///         drained.await;
-    ///         sender.send("deregistered").unwrap();
+    ///         Ok(sender.send("deregistered")?)
     ///     }
     /// });
     /// assert!(node.shutdown_gracefully(Duration::from_secs(10)).await);
@@ -141,7 +155,7 @@ impl Node {
         &self,
         handover: impl Fn(Pin<Box<dyn Future<Output = ()> + Send>>) -> F + Send + Sync + 'static,
     ) where
-        F: Future<Output = ()> + Send + 'static,
+        F: Future<Output = Result<(), Failure>> + Send + 'static,
     {
         let drain = &self.inner.drain;
         drain.handovers.lock().push(Arc::new(move |drained| Box::pin(handover(drained))));
@@ -156,13 +170,8 @@ impl Node {
         }
         let (began, node, unfinished) = (self.now(), self.clone(), self.reply_in_flight());
         let running = self.run(async move {
-            for handover in handovers {
-                let node = node.clone();
-                let drained = async move {
-                    let time_left = limit.saturating_sub(node.now() - began);
-                    node.clock().timeout(time_left, node.drain_mailboxes()).await;
-                };
-                handover(Box::pin(drained)).await;
+            for handover in handovers.into_iter().rev() {
+                node.run_handover(handover, limit.saturating_sub(node.now() - began)).await;
             }
             node.inner.drain.is_handover_pending.store(false, Ordering::Release);
             drop(unfinished);
@@ -172,6 +181,22 @@ impl Node {
         running.on_any(move |_| finished.set(()));
         self.clock().timeout(limit, has_finished).await;
         self.now() - began
+    }
+
+    async fn run_handover(&self, handover: Handover, time_left: Duration) {
+        let (node, began) = (self.clone(), self.now());
+        let drained = async move {
+            let time_left = time_left.saturating_sub(node.now() - began);
+            node.clock().timeout(time_left, node.drain_mailboxes(StopHooks::Ignore)).await;
+        };
+        // A task of its own confines a panic.
+        let cause = match self.run(async move { handover(Box::pin(drained)).await }).await {
+            Ok(Ok(())) => return,
+            Ok(Err(failure)) => failure.to_string(),
+            Err(error) => error.to_string(),
+        };
+        warn!(cause, "a handover has failed");
+        self.note_abandoned_work();
     }
 
     #[cfg(feature = "remote")]
@@ -230,7 +255,7 @@ impl Node {
     async fn drain(&self, idle_since: &mut Option<Time>) {
         let replies = &self.inner.drain.replies;
         for _ in 0..DRAIN_PASSES_MAX {
-            self.drain_mailboxes().await;
+            self.drain_mailboxes(StopHooks::Await).await;
             if replies.is_closed() {
                 return;
             }
@@ -240,7 +265,7 @@ impl Node {
         }
     }
 
-    async fn drain_mailboxes(&self) {
+    async fn drain_mailboxes(&self, stop_hooks: StopHooks) {
         let draining = &self.inner.drain.draining;
         let mut expected = None;
         for _ in 0..DRAIN_PASSES_MAX {
@@ -249,15 +274,26 @@ impl Node {
             let handled = || processes.iter().map(|process| process.handled()).sum::<u64>();
             let before = handled();
             let markers: Vec<_> = processes.iter().map(|process| process.drained()).collect();
-            for marker in markers {
-                // A process that terminates has no messages left either.
-                let _ = marker.await;
+            for (process, marker) in processes.iter().zip(markers) {
+                match stop_hooks {
+                    // A process that terminates has no messages left either.
+                    StopHooks::Await => _ = marker.await,
+                    StopHooks::Ignore => self.wait_unless_stopping(&**process, marker).await,
+                }
             }
             // The node is idle if two consecutive passes have handled nothing but their markers.
             if expected == Some(handled()) && draining.is_closed() {
                 return;
             }
             expected = Some(before + 2 * processes.len() as u64);
+        }
+    }
+
+    async fn wait_unless_stopping(&self, process: &dyn AnyProcess, mut marker: crate::Future<()>) {
+        while process.shared().lifecycle.stage() < Stage::Stopping {
+            if self.clock().timeout(STOP_HOOK_CHECK_INTERVAL, &mut marker).await.is_some() {
+                return;
+            }
         }
     }
 

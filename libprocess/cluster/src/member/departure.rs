@@ -16,9 +16,9 @@ use crate::view::Role;
 
 #[derive(Default)]
 pub(crate) struct Departure {
-    /// Present once a graceful shutdown has begun its handover.
-    losses_before_shutdown: Option<Losses>,
-    /// In a graceful shutdown, waits for the node's other work, which may still need the keys of the last member.
+    /// Present once a leave has been requested.
+    earlier_losses: Option<Losses>,
+    /// In a graceful shutdown, waits for the node's other work, which may still send requests to keys.
     drained: Option<BoxFuture<'static, ()>>,
     /// Whether something waits for the end of the leave.
     pub(super) is_end_awaited: bool,
@@ -26,6 +26,10 @@ pub(crate) struct Departure {
     pub(super) is_node_stopping: bool,
     /// Whether the last member has finished waiting for its own work.
     pub(super) is_settled: bool,
+    /// Whether the node has removed its own entry, and has begun to hand over all shards.
+    pub(super) has_resigned: bool,
+    /// The number of handovers that wait for requests in flight.
+    pub(super) draining_shards: usize,
     pub(super) is_handed_over: bool,
 }
 
@@ -34,11 +38,25 @@ pub(crate) struct Departure {
 struct Losses {
     tells: u64,
     shards: u64,
+    actors: u64,
 }
 
 impl Losses {
     fn of(shared: &Shared) -> Self {
-        Self { tells: shared.outbox.failures(), shards: shared.terminated_shards.load(Ordering::Relaxed) }
+        Self {
+            tells: shared.outbox.failures(),
+            shards: shared.terminated_shards.load(Ordering::Relaxed),
+            actors: shared.unclean_exits.load(Ordering::Relaxed),
+        }
+    }
+
+    /// Returns the losses from before the first request to leave, or `None` if the node had ended by then.
+    fn before_leaving(shared: &Shared) -> Option<Self> {
+        let now = (!shared.phase.read(Phase::has_ended)).then(|| Self::of(shared));
+        shared.departure.update(|departure| {
+            departure.earlier_losses = departure.earlier_losses.or(now);
+            departure.earlier_losses
+        })
     }
 
     fn check_none_since(self, shared: &Shared) -> Result<(), Error> {
@@ -46,6 +64,12 @@ impl Losses {
         if shards > 0 {
             return Err(Error::UncleanLeave(format!(
                 "it has lost {shards} shards, whose actors were terminated without their stop hooks"
+            )));
+        }
+        let actors = Self::of(shared).actors - self.actors;
+        if actors > 0 {
+            return Err(Error::UncleanLeave(format!(
+                "{actors} actors have exited without completing their stop hooks"
             )));
         }
         match shared.outbox.undelivered_since(self.tells) {
@@ -64,12 +88,8 @@ impl Process for Guard {
     const ID_PREFIX: &'static str = "cluster";
 
     async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
-        let losses = self.0.departure.update(|departure| {
-            departure.is_node_stopping = true;
-            departure.losses_before_shutdown
-        });
-        let losses = losses.unwrap_or_else(|| Losses::of(&self.0));
-        Ok(finish(&self.0, losses).await?)
+        self.0.departure.update(|departure| departure.is_node_stopping = true);
+        Ok(finish(&self.0).await?)
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
@@ -78,9 +98,9 @@ impl Process for Guard {
 }
 
 pub(crate) async fn leave(shared: &Shared) -> Result<(), Error> {
-    let losses = Losses::of(shared);
+    Losses::before_leaving(shared);
     flush_while_serving(shared).await;
-    finish(shared, losses).await
+    finish(shared).await
 }
 
 pub(crate) async fn hand_over_for_shutdown(shared: Weak<Shared>, drained: BoxFuture<'static, ()>) {
@@ -88,23 +108,25 @@ pub(crate) async fn hand_over_for_shutdown(shared: Weak<Shared>, drained: BoxFut
     if shared.phase.read(Phase::has_ended) {
         return;
     }
-    let losses = Losses::of(&shared);
-    shared.departure.update(|departure| {
-        departure.losses_before_shutdown.get_or_insert(losses);
-        departure.drained = Some(drained);
-    });
+    Losses::before_leaving(&shared);
+    shared.departure.update(|departure| departure.drained = Some(drained));
     flush_while_serving(&shared).await;
     begin(&shared);
     let handed_over = pin!(shared.departure.wait_until(|departure| departure.is_handed_over));
     select(handed_over, pin!(shared.phase.wait_until(Phase::has_ended))).await;
 }
 
-/// Lets the last member finish its own work before it stops its actors.
-pub(super) async fn settle(shared: Arc<Shared>) {
+/// Waits for the node's own work that still needs an owner for its keys.
+pub(super) async fn settle(shared: &Shared) {
     if let Some(drained) = shared.departure.update(|departure| departure.drained.take()) {
         drained.await;
     }
-    shared.outbox.settle(&shared).await;
+    shared.outbox.settle(shared).await;
+}
+
+/// Lets the last member finish its own work before it stops its actors.
+pub(super) async fn settle_as_last_member(shared: Arc<Shared>) {
+    settle(&shared).await;
     shared.departure.update(|departure| departure.is_settled = true);
     shared.refresh.notify_one();
 }
@@ -116,8 +138,7 @@ async fn flush_while_serving(shared: &Shared) {
     }
 }
 
-/// Returns the previous phase.
-fn begin(shared: &Shared) -> Phase {
+fn begin(shared: &Shared) {
     let before = shared.phase.update(|phase| match phase {
         Phase::Leaving | Phase::Ended(_) => phase.clone(),
         _ => std::mem::replace(phase, Phase::Leaving),
@@ -126,23 +147,19 @@ fn begin(shared: &Shared) -> Phase {
         shared.end(Ok(()));
     }
     shared.refresh.notify_one();
-    before
 }
 
-/// `losses` are those from before the leave was requested.
-async fn finish(shared: &Shared, losses: Losses) -> Result<(), Error> {
-    let was_awaited =
-        shared.departure.update(|departure| std::mem::replace(&mut departure.is_end_awaited, true));
-    let before = begin(shared);
+async fn finish(shared: &Shared) -> Result<(), Error> {
+    // A node that could not join has nothing to hand over.
+    let Some(losses) = Losses::before_leaving(shared) else { return Ok(()) };
+    shared.departure.update(|departure| departure.is_end_awaited = true);
+    begin(shared);
     let outcome = shared
         .phase
         .wait_for(|phase| if let Phase::Ended(outcome) = phase { Some(outcome.clone()) } else { None })
         .await;
-    let is_from_shutdown = shared.departure.read(|departure| departure.losses_before_shutdown.is_some());
     match outcome {
         Err(error @ Error::UncleanLeave(_)) => Err(error),
-        // A node that could not join has nothing to hand over, and one that has left has reported its losses.
-        _ if before.has_ended() && (was_awaited || !is_from_shutdown) => Ok(()),
         _ => losses.check_none_since(shared),
     }
 }

@@ -5,15 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::{join, join_all, select};
+use futures::future::{Either, select};
 use futures::{StreamExt, stream};
 use tracing::{debug, info, warn};
 
+use super::farewell::{self, ask_to_refresh};
 use super::{Term, departure};
 use crate::Error;
-use crate::envelope::REFRESH;
 use crate::placement::{ShardId, shard_of};
-use crate::routes::router_of;
 use crate::shard::Shard;
 use crate::shared::{Awaited, Phase, Shared};
 use crate::store::StoreError;
@@ -24,9 +23,6 @@ const LISTING_GAP: Duration = Duration::from_millis(10);
 
 /// The number of changes that are sent to the store at once.
 const CONCURRENT_CHANGES: usize = 32;
-
-/// How long a leaving node still answers, for the requests that others have sent before they learned of it.
-const LINGER: Duration = Duration::from_millis(200);
 
 pub(super) struct Reconciler<'a> {
     shared: &'a Arc<Shared>,
@@ -59,7 +55,15 @@ impl<'a> Reconciler<'a> {
     }
 
     /// Returns `Ok` once the node has left, and an error if the lease is of no more use.
-    pub(super) async fn run(mut self) -> Result<(), Error> {
+    pub(super) async fn run(self) -> Result<(), Error> {
+        let releasing = farewell::release_last_member(self.shared, self.term);
+        match select(pin!(self.reconcile()), pin!(releasing)).await {
+            Either::Left((outcome, _)) => outcome,
+            Either::Right(((), reconciling)) => reconciling.await,
+        }
+    }
+
+    async fn reconcile(mut self) -> Result<(), Error> {
         while !matches!(self.step().await?, Next::Finish) {}
         self.shared.departure.update(|departure| departure.is_handed_over = true);
         // The node still follows the owners, for the messages that its stop hooks have queued.
@@ -68,7 +72,7 @@ impl<'a> Reconciler<'a> {
                 self.wait().await;
             }
         };
-        select(pin!(following), pin!(self.say_farewell())).await;
+        select(pin!(following), pin!(farewell::say(self.shared, self.term))).await;
         Ok(())
     }
 
@@ -110,7 +114,7 @@ impl<'a> Reconciler<'a> {
     async fn pass(&mut self) -> Result<Next, Error> {
         let view = self.list().await?;
         if std::mem::take(&mut self.has_news) {
-            self.shared.node.run(self.ask_to_refresh(&view));
+            self.shared.node.run(ask_to_refresh(self.shared, self.term, &view));
         }
         let is_leaving = self.shared.phase.read(|phase| *phase == Phase::Leaving);
         let mut changes = Vec::from_iter(self.own_change(&view, is_leaving)?);
@@ -118,6 +122,9 @@ impl<'a> Reconciler<'a> {
             let shards = 0..self.shared.settings.shards;
             changes.extend(shards.filter_map(|shard| self.take_step(&view, shard)));
             self.start_singletons();
+            if is_leaving && view.node(self.term.lease_id()).is_none() {
+                self.shared.departure.update(|departure| departure.has_resigned = true);
+            }
         }
         if !changes.is_empty() {
             self.has_news = true;
@@ -170,7 +177,7 @@ impl<'a> Reconciler<'a> {
             return true;
         }
         if !std::mem::replace(&mut self.has_begun_settling, true) {
-            self.shared.node.run(departure::settle(Arc::clone(self.shared)));
+            self.shared.node.run(departure::settle_as_last_member(Arc::clone(self.shared)));
         }
         !self.shared.departure.read(|departure| departure.is_settled)
     }
@@ -209,9 +216,12 @@ impl<'a> Reconciler<'a> {
     fn hand_over(&self, shard: Arc<Shard>) {
         let awaited = Awaited::begin(self.shared);
         shard.begin_handover();
+        self.shared.departure.update(|departure| departure.draining_shards += 1);
         let shared = Arc::clone(self.shared);
         self.shared.node.run(async move {
-            if let Err(cause) = shard.hand_over(&shared).await {
+            shard.finish_requests(&shared).await;
+            shared.departure.update(|departure| departure.draining_shards -= 1);
+            if let Err(cause) = shard.stop_actors().await {
                 warn!(cause, "handing over a shard whose actors have not stopped cleanly");
                 if shared.phase.read(|phase| *phase == Phase::Leaving) {
                     shared.unclean_stop.lock().get_or_insert(cause);
@@ -248,48 +258,5 @@ impl<'a> Reconciler<'a> {
             outcome?;
         }
         Ok(())
-    }
-
-    /// Has the other members list the store. The future returns whether all other nodes have.
-    fn ask_to_refresh(&self, view: &View) -> impl Future<Output = bool> + use<> {
-        let others = view.nodes.iter().filter(|(_, holder)| holder.lease != self.term.lease_id());
-        let (members, clients): (Vec<_>, Vec<_>) = others.partition(|(role, _)| *role == Role::Member);
-        let routers = members
-            .iter()
-            .map(|(_, holder)| router_of(&self.shared.node, holder).with_timeout(self.term.interval()));
-        let asks: Vec<_> = routers.map(|router| router.ask_raw(REFRESH, Bytes::new())).collect();
-        let has_clients = !clients.is_empty();
-        async move { join_all(asks).await.iter().all(Result::is_ok) && !has_clients }
-    }
-
-    /// Waits until no other node sends requests here, and until the queued messages are delivered.
-    async fn say_farewell(&self) {
-        let Shared { departure, node, outbox, routes, .. } = &**self.shared;
-        let view = || routes.read(|routes| routes.view().clone());
-        // Without a member, no request of this node can succeed.
-        let no_members = pin!(routes.wait_until(|routes| routes.view().members().next().is_none()));
-        let lingering = async {
-            let view = view();
-            if !view.nodes.is_empty() {
-                let are_all_informed = self.ask_to_refresh(&view).await;
-                self.term.sleep(if are_all_informed { LINGER } else { LINGER + self.term.interval() }).await;
-            }
-        };
-        let sending = pin!(async {
-            departure.wait_until(|departure| departure.is_end_awaited).await;
-            // The stop hooks of the node's other actors may have begun just now.
-            self.term.sleep(LINGER).await;
-            outbox.close();
-            join(outbox.flush(self.shared), outbox.wait_for_asks(self.shared)).await;
-        });
-        join(lingering, select(sending, no_members)).await;
-        outbox.close();
-        // The last member may be waiting for this entry, which otherwise ends with the lease.
-        let (view, lease) = (view(), self.term.lease_id());
-        if let Some(revision) = view.leaving.get(&lease)
-            && self.apply(vec![Change::Remove(leaving_entry_name(lease), *revision)]).await.is_ok()
-        {
-            node.clock().timeout(LINGER, self.ask_to_refresh(&view)).await;
-        }
     }
 }
