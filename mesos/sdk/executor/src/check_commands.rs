@@ -2,9 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use mesos_api::v1::environment::variable;
 use mesos_api::v1::{CommandInfo, ContainerId};
 use mesos_checks::{CommandRunner, Outcome, within};
 use uuid::Uuid;
@@ -13,6 +16,7 @@ use crate::CallError;
 use crate::command::Streams;
 use crate::nested::Containers;
 use crate::os::{Child, Signal};
+use crate::stderr::log_line;
 use crate::tasks;
 
 /// A runner that starts commands as processes alongside the task.
@@ -53,39 +57,59 @@ impl Processes {
 /// A runner that starts commands as nested container sessions in the task's container.
 pub(crate) struct Nested {
     /// The client for the agent's container API.
-    pub(crate) containers: Containers,
+    containers: Containers,
     /// The task's container.
-    pub(crate) parent: ContainerId,
+    parent: ContainerId,
     /// The task's command, whose environment variables the check's own override.
-    pub(crate) task: CommandInfo,
+    task: CommandInfo,
+    /// The commands that the agent has launched before, and that are therefore valid.
+    launched: Mutex<Vec<CommandInfo>>,
 }
 
 impl CommandRunner for Nested {
     fn run<'a>(&'a self, command: &'a CommandInfo, timeout: Option<Duration>) -> BoxFuture<'a, Outcome> {
+        Box::pin(self.run_session(command, timeout))
+    }
+}
+
+impl Nested {
+    pub(crate) fn new(containers: Containers, parent: ContainerId, task: CommandInfo) -> Self {
+        Self { containers, parent, task, launched: Mutex::default() }
+    }
+
+    fn launched(&self) -> MutexGuard<'_, Vec<CommandInfo>> {
+        self.launched.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn run_session(&self, command: &CommandInfo, timeout: Option<Duration>) -> Outcome {
         let parent = Some(Box::new(self.parent.clone()));
         let id = ContainerId { value: format!("check-{}", Uuid::new_v4()), parent };
-        Box::pin(run_nested(&self.containers, id, with_variables_of(command, &self.task), timeout))
-    }
-}
+        let is_launched = AtomicBool::new(false);
+        let outcome = within(timeout, self.probe(&id, command, &is_launched)).await;
+        if matches!(outcome, Outcome::TimedOut | Outcome::Interrupted) {
+            // The session terminates once its client disconnects, and only a terminated container can be removed.
+            let _ = self.containers.wait(id.clone()).await;
+        }
+        // If removal fails, the container is removed along with the task's container.
+        let _ = self.containers.remove(id).await;
 
-/// Returns the check's command with the task's environment variables prepended.
-fn with_variables_of(check: &CommandInfo, task: &CommandInfo) -> CommandInfo {
-    let mut command = check.clone();
-    if let Some(variables) = task.environment.as_ref().map(|environment| &environment.variables) {
-        let own = command.environment.get_or_insert_default();
-        own.variables.splice(0..0, variables.iter().cloned());
+        let mut launched = self.launched();
+        match (is_launched.into_inner(), launched.contains(command)) {
+            (true, false) => launched.push(command.clone()),
+            // The fault is in the agent or one of its modules, and says nothing about the task.
+            (false, true) if outcome != Outcome::Interrupted => {
+                log_line(&format!("Skipping a check that the agent could not launch: {outcome:?}"));
+                return Outcome::Interrupted;
+            }
+            _ => {}
+        }
+        outcome
     }
-    command
-}
 
-async fn run_nested(
-    containers: &Containers,
-    id: ContainerId,
-    command: CommandInfo,
-    timeout: Option<Duration>,
-) -> Outcome {
-    let probe = async {
-        match containers.session(id.clone(), command).await {
+    async fn probe(&self, id: &ContainerId, command: &CommandInfo, is_launched: &AtomicBool) -> Outcome {
+        let command = with_variables_of(command, &self.task);
+        let on_launch = || is_launched.store(true, Ordering::Relaxed);
+        match self.containers.session(id.clone(), command, on_launch).await {
             Ok(()) => {}
             // The agent is unavailable, which is not a failure of the task.
             Err(CallError::Unreachable { .. } | CallError::Refused { code: 503, .. }) => {
@@ -93,20 +117,27 @@ async fn run_nested(
             }
             Err(CallError::Refused { text, .. }) => return Outcome::Failed(text),
         }
-        match containers.wait(id.clone()).await {
+        match self.containers.wait(id.clone()).await {
             Ok(Some(ended)) => ended.exit_status.map_or_else(unknown, Outcome::of_wait_status),
             Ok(None) => unknown(),
             Err(problem) => Outcome::Failed(problem),
         }
-    };
-    let outcome = within(timeout, probe).await;
-    if matches!(outcome, Outcome::TimedOut | Outcome::Interrupted) {
-        // The session terminates once its client disconnects, and only a terminated container can be removed.
-        let _ = containers.wait(id.clone()).await;
     }
-    // If removal fails, the container is removed along with the task's container.
-    let _ = containers.remove(id).await;
-    outcome
+}
+
+/// Returns the check's command with the task's environment variables prepended.
+///
+/// Secrets are left out. The check inherits the values that the task has, whereas a reference would be resolved again.
+fn with_variables_of(check: &CommandInfo, task: &CommandInfo) -> CommandInfo {
+    let mut command = check.clone();
+    if let Some(variables) = task.environment.as_ref().map(|environment| &environment.variables) {
+        let is_secret = |name: &str| {
+            variables.iter().any(|other| other.name == name && other.r#type() == variable::Type::Secret)
+        };
+        let plain = variables.iter().filter(|variable| !is_secret(&variable.name));
+        command.environment.get_or_insert_default().variables.splice(0..0, plain.cloned());
+    }
+    command
 }
 
 fn unknown() -> Outcome {
@@ -145,6 +176,9 @@ mod tests {
             CommandInfo { environment: Some(Environment { variables }), ..CommandInfo::default() }
         };
         assert_eq!(with_variables_of(&command(&["c"]), &command(&["a", "b"])), command(&["a", "b", "c"]));
+        let mut task = command(&["a", "secret"]);
+        task.environment.as_mut().unwrap().variables[1].r#type = Some(variable::Type::Secret as i32);
+        assert_eq!(with_variables_of(&command(&["c"]), &task), command(&["a", "c"]));
         let bare = CommandInfo::default();
         assert_eq!(with_variables_of(&bare, &bare), bare);
     }

@@ -48,7 +48,7 @@ impl Containers {
     }
 
     /// Runs a command in a container that lives only as long as this call. Completes when the container
-    /// terminates.
+    /// terminates, and calls `on_launch` when it has been launched.
     ///
     /// # Cancel safety
     ///
@@ -57,6 +57,7 @@ impl Containers {
         &self,
         container_id: ContainerId,
         command: CommandInfo,
+        on_launch: impl FnOnce(),
     ) -> Result<(), CallError> {
         let launch =
             call::LaunchNestedContainerSession { container_id, command: Some(command), container: None };
@@ -67,6 +68,7 @@ impl Containers {
         if response.status != 200 {
             return Err(refused(response).await);
         }
+        on_launch();
         // Discard the output, which is also written to the container's sandbox.
         while let Some(chunk) = response.chunk().await {
             chunk.map_err(unreachable)?;

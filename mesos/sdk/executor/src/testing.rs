@@ -29,6 +29,8 @@ struct FakeAgentProcess {
     /// Error responses for the next subscriptions, in order.
     refusals: Vec<Response>,
     nested: Vec<Nested>,
+    /// The number of the next sessions that fail to launch.
+    refused_sessions: usize,
 }
 
 /// A fake nested container.
@@ -96,6 +98,10 @@ impl FakeAgentProcess {
         cx: &mut Context<Self>,
         launch: agent::call::LaunchNestedContainerSession,
     ) -> Reply {
+        if self.refused_sessions > 0 {
+            self.refused_sessions -= 1;
+            return Response::bad_request("a module has failed").into();
+        }
         let command = launch.command.unwrap().value.unwrap();
         let (writer, reader) = pipe(1 << 20);
         let (id, exit_status) = (launch.container_id, command.parse().ok());
@@ -166,8 +172,9 @@ impl FakeAgentProcess {
             return Response::ok().into();
         }
         let remove = call.remove_nested_container.unwrap();
-        let index = of(&remove.container_id).unwrap();
-        self.nested[index].removed = true;
+        if let Some(index) = of(&remove.container_id) {
+            self.nested[index].removed = true;
+        }
         Response::ok().into()
     }
 }
@@ -192,7 +199,13 @@ impl FakeAgent {
         let process = node
             .spawn_as(
                 "slave(1)",
-                FakeAgentProcess { calls: sender, stream: None, refusals, nested: Vec::new() },
+                FakeAgentProcess {
+                    calls: sender,
+                    stream: None,
+                    refusals,
+                    nested: Vec::new(),
+                    refused_sessions: 0,
+                },
             )
             .unwrap();
         let options = Options {
@@ -244,6 +257,10 @@ impl FakeAgent {
             writer.write(recordio::encode(&content_type.encode(&event)))
         });
         assert_eq!(written.await, Ok(true));
+    }
+
+    pub(crate) async fn refuse_sessions(&self, count: usize) {
+        self.process.ask(move |p, _| p.refused_sessions = count).await.unwrap();
     }
 
     pub(crate) async fn launch(&self, task: TaskInfo) {

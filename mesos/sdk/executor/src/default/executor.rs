@@ -251,11 +251,8 @@ impl DefaultExecutor {
             let (id, group) = (task_id.clone(), task.group);
             driver.after(time, move |executor, driver| executor.time_out(driver, &id, group));
         }
-        let runner = Nested {
-            containers: self.containers.clone(),
-            parent: task.container_id.clone(),
-            task: task.info.command.clone().unwrap_or_default(),
-        };
+        let command = task.info.command.clone().unwrap_or_default();
+        let runner = Nested::new(self.containers.clone(), task.container_id.clone(), command);
         let checks = task.requests.checks(&task.info, runner);
         task.check_status = checks.first_check_status();
         if !self.connected {

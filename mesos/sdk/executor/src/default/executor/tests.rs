@@ -155,6 +155,37 @@ async fn health_check_command_runs_in_the_tasks_container_and_is_removed() {
     assert_eq!(ended(f.running).await, Ok(()));
 }
 
+#[tokio::test]
+async fn check_that_has_never_been_launched_fails_with_the_reason() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    f.agent.refuse_sessions(1).await;
+    f.agent
+        .launch_group(vec![TaskInfo { health_check: Some(health_check("0", 1)), ..task("t", "task") }])
+        .await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    let status = f.expect_all(&[("t", TaskState::TaskRunning)]).await.remove(0);
+    assert!(status.message().contains("a module has failed"), "{}", status.message());
+}
+
+#[tokio::test]
+async fn failure_to_launch_a_check_that_has_run_before_does_not_count() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    f.agent
+        .launch_group(vec![TaskInfo { health_check: Some(health_check("slow", 1)), ..task("t", "task") }])
+        .await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    for (launches, status) in [(1, 0), (2, 2 << 8)] {
+        while f.agent.nested("slow").await.len() < launches {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+        f.agent.refuse_sessions(3).await;
+        f.agent.end("slow", status).await;
+    }
+    let statuses = f.expect_all(&[("t", TaskState::TaskRunning), ("t", TaskState::TaskRunning)]).await;
+    assert_eq!(statuses[0].healthy, Some(true));
+    assert!(statuses[1].message().contains("exited with status 2"), "{}", statuses[1].message());
+}
+
 /// Launches a group of a main task, one init step and one sidecar with these commands.
 async fn launch_ordered(f: &mut Fixture, [main, init, sidecar]: [&str; 3]) {
     let member =
