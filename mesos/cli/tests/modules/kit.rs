@@ -194,6 +194,17 @@ fn object_authorizer_decides_on_the_size_and_name_of_a_volume() {
 }
 
 #[test]
+fn object_authorizer_decides_on_the_image_of_a_standalone_container() {
+    let Some(module) = Generated::new("ObjectAuthorizer") else { return };
+    let denied = "request.object.container_info.mesos.image.docker.name == 'banned'";
+    module.edit("request.object.task_info.container.docker.privileged", denied);
+    let cluster = Cluster::separate(1, &[], &[&module.flag(&[("deadline", "30secs")]), "--authorizer=site"]);
+    let (shell, agent) = (Shell::of(&cluster), cluster.agent(0));
+    shell.fails(&format!("containers launch --agent {agent} --image banned true"), "403");
+    shell.output(&format!("containers launch --agent {agent} true"));
+}
+
+#[test]
 fn python_scheduler_runs_its_tasks_and_a_misspelled_launch_gets_a_warning() {
     let Some(python) = interpreter() else { return };
     let cluster = Cluster::local(1);

@@ -57,7 +57,7 @@ pub struct DecorateExecutorRequest {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DecorateExecutorResponse {
-    /// Environment variables to set for the executor. They override existing variables with the same names.
+    /// Environment variables to set for the executor. They override the executor's variables with the same names, but not a task's.
     #[prost(message, optional, tag = "1")]
     pub environment: ::core::option::Option<::mesos_api::v1::Environment>,
 }
@@ -313,6 +313,9 @@ pub struct AuthorizationObject {
     /// The guarantee of the quota of the role in `value`.
     #[prost(message, repeated, tag = "11")]
     pub quota_guarantee: ::prost::alloc::vec::Vec<::mesos_api::v1::Resource>,
+    /// The image and volumes of a standalone or nested container that is about to be launched.
+    #[prost(message, optional, tag = "12")]
+    pub container_info: ::core::option::Option<::mesos_api::v1::ContainerInfo>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AuthorizeResponse {

@@ -124,6 +124,7 @@ fn wire_object(object: &Object) -> AuthorizationObject {
         resource: object.resource.as_deref().cloned(),
         command: object.command.as_deref().map(redact::command).map(Box::new),
         container_id: object.container.as_deref().cloned(),
+        container_info: object.container_info.as_deref().map(redact::container),
         machine_id: object.machine.as_deref().cloned(),
         weight: object.weight.as_deref().cloned(),
         quota_guarantee: object.quota.iter().flat_map(|quota| quota.guarantee.clone()).collect(),

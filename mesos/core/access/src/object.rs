@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use mesos_api::v1::quota::QuotaInfo;
 use mesos_api::v1::{
-    CommandInfo, ContainerId, ExecutorInfo, FrameworkInfo, MachineId, Resource, Task, TaskInfo, WeightInfo,
+    CommandInfo, ContainerId, ContainerInfo, ExecutorInfo, FrameworkInfo, MachineId, Resource, Task,
+    TaskInfo, WeightInfo,
 };
 
 /// The target of an action. The empty object means any object.
@@ -44,6 +45,8 @@ pub struct Object {
     pub command: Option<Arc<CommandInfo>>,
     /// A container.
     pub container: Option<Arc<ContainerId>>,
+    /// The image and volumes of a container to be launched.
+    pub container_info: Option<Arc<ContainerInfo>>,
     /// A machine.
     pub machine: Option<Arc<MachineId>>,
 }
@@ -74,6 +77,7 @@ parts! {
     with_resource resource: Resource, "a resource";
     with_command command: CommandInfo, "a command";
     with_container container: ContainerId, "a container";
+    with_container_info container_info: ContainerInfo, "the image and volumes of a container";
     with_machine machine: MachineId, "a machine";
 }
 

@@ -79,7 +79,14 @@ pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, 
     let id = container_of(&call)?;
     let launch = call.launch_nested_container_session.unwrap_or_default();
     let command = launch.command.unwrap_or_default();
-    authorize_launch(&incoming, Action::LaunchNestedContainerSession, &id, &command).await?;
+    authorize_launch(
+        &incoming,
+        Action::LaunchNestedContainerSession,
+        &id,
+        &command,
+        launch.container.as_ref(),
+    )
+    .await?;
     authorize(&incoming, Action::AttachContainerOutput, &id).await?;
     let mut config = ContainerConfig {
         session: true,

@@ -54,13 +54,12 @@ pub(super) fn container_of(call: &Call) -> Result<ContainerId, ErrorResponse> {
     id.cloned().ok_or_else(|| Response::bad_request("Expecting 'container_id' to be present"))
 }
 
-fn object(incoming: &Incoming, id: &ContainerId, command: Option<&CommandInfo>) -> Object {
-    let mut object = Object::any().with_container(id.clone());
-    if let Some((framework, executor)) = incoming.view.owner(id) {
-        object = object.with_executor(executor.info.clone()).with_framework(framework.info.clone());
-    }
-    match command {
-        Some(command) => object.with_command(command.clone()),
+fn object(incoming: &Incoming, id: &ContainerId) -> Object {
+    let object = Object::any().with_container(id.clone());
+    match incoming.view.owner(id) {
+        Some((framework, executor)) => {
+            object.with_executor(executor.info.clone()).with_framework(framework.info.clone())
+        }
         None => object,
     }
 }
@@ -70,20 +69,14 @@ pub(super) async fn authorize(
     action: Action,
     id: &ContainerId,
 ) -> Result<(), ErrorResponse> {
-    authorize_object(incoming, action, id, None).await
+    authorize_object(incoming, action, object(incoming, id)).await
 }
 
-async fn authorize_object(
-    incoming: &Incoming,
-    action: Action,
-    id: &ContainerId,
-    command: Option<&CommandInfo>,
-) -> Result<(), ErrorResponse> {
-    match common::is_authorized(&incoming.view, &incoming.request, action, object(incoming, id, command))
-        .await?
-    {
-        true => Ok(()),
-        false => Err(Response::forbidden("")),
+async fn authorize_object(incoming: &Incoming, action: Action, object: Object) -> Result<(), ErrorResponse> {
+    if common::is_authorized(&incoming.view, &incoming.request, action, object).await? {
+        Ok(())
+    } else {
+        Err(Response::forbidden(""))
     }
 }
 
@@ -93,12 +86,15 @@ pub(super) async fn authorize_launch(
     action: Action,
     id: &ContainerId,
     command: &CommandInfo,
+    container: Option<&ContainerInfo>,
 ) -> Result<(), ErrorResponse> {
     let mut command = command.clone();
     if let (None, Some(parent)) = (&command.user, &id.parent) {
         command.user = user_of(&incoming.view, parent).await?;
     }
-    authorize_object(incoming, action, id, Some(&command)).await
+    let mut object = object(incoming, id).with_command(command);
+    object.container_info = container.cloned().map(Arc::new);
+    authorize_object(incoming, action, object).await
 }
 
 /// Returns a repeatable test of an operator's permission for a stream, if the ACLs can change.
@@ -111,7 +107,7 @@ pub(super) fn permission_test(
     if subject.principal.is_none() || !incoming.view.setup.flags.access.is_secure() {
         return None;
     }
-    let (authorizer, object) = (Arc::clone(&incoming.view.setup.authorizer), object(incoming, id, None));
+    let (authorizer, object) = (Arc::clone(&incoming.view.setup.authorizer), object(incoming, id));
     Some(move || {
         let allowed = authorizer.authorize(&subject, action, object.clone());
         async move { allowed.await.unwrap_or(true) }.boxed()
@@ -179,7 +175,8 @@ pub(super) async fn launch(incoming: Incoming, call: Call) -> Result<Response, E
     let id = container_of(&call)?;
     let limits = call.launch_container.as_ref().map_or(Ok(ResourceLimits::default()), limits);
     let LaunchRequest { command, container, resources } = launch_request(call);
-    authorize_launch(&incoming, ContainerOperation::Launch.action(&id), &id, &command).await?;
+    authorize_launch(&incoming, ContainerOperation::Launch.action(&id), &id, &command, container.as_ref())
+        .await?;
     check_resources(&id, &resources).map_err(Response::bad_request)?;
     let limits = limits.map_err(Response::bad_request)?.into();
     let mut config = ContainerConfig { resources, limits, ..config(&incoming, &id, command, container) };
