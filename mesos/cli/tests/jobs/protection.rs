@@ -62,3 +62,16 @@ fn changed_volume_path_needs_the_old_id_or_the_flag() {
     shell.output("job apply db.toml --change-volumes");
     assert_eq!(shell.output("job logs db"), "1\n");
 }
+
+#[test]
+fn drain_that_marks_an_agent_gone_warns_about_the_volumes_of_idle_jobs() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    let volumes = "volumes = [{ path = 'data', size = 8 }]";
+    write(&shell, "db", &["command = 'true'", "kind = 'batch'", "role = 'db'", volumes]);
+    shell.output("job apply db.toml");
+    let agent = shell.rows("agents")[0].split(' ').next().unwrap().to_owned();
+    let warnings = |flag| shell.exits(&format!("maintenance drain {agent} --dry-run{flag}"), 0).stderr;
+    assert!(warnings(" --gone").contains("has persistent volumes: 1"));
+    assert!(!warnings("").contains("persistent volumes"));
+}

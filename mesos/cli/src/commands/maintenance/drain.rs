@@ -28,6 +28,9 @@ const UNPROTECTED: &str = "use --migrate to move the tasks first, or --force";
 
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     let (master, drained) = resolve(&args.what).await?;
+    if args.gone {
+        warn_of_stranded_volumes(&master, &drained).await?;
+    }
     if args.dry_run {
         return preview(&master, &drained, &args).await;
     }
@@ -46,6 +49,23 @@ pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     show(args.what).await
+}
+
+/// An agent that is gone cannot be reactivated, so its volumes leave the cluster with it.
+async fn warn_of_stranded_volumes(master: &Api, drained: &[AgentId]) -> anyhow::Result<()> {
+    for agent in agents(master).await? {
+        let is_drained = agent.agent_info.id.as_ref().is_some_and(|id| drained.contains(id));
+        let disks = agent.total_resources.iter().filter_map(|resource| resource.disk.as_ref());
+        let volumes = disks.filter(|disk| disk.persistence.is_some()).count();
+        if is_drained && volumes > 0 {
+            note(&plain(&format!(
+                "warning: agent {} has persistent volumes: {volumes}; once it is gone, it cannot be reactivated, and \
+                 their data is only on its disks",
+                agent.agent_info.hostname
+            )));
+        }
+    }
+    Ok(())
 }
 
 async fn affected_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<Option<Affected>> {
@@ -76,6 +96,7 @@ async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
         let outcome = match effect.migration {
             Migration::Moves => "the tasks move first; the drain waits until other agents take them",
             Migration::Waits => "the drain waits for the tasks",
+            Migration::Stays if args.gone => "the tasks stop, and lose their volumes",
             Migration::Stays => "the tasks stop until the agent is reactivated",
         };
         let left = format!("{}/{}", effect.healthy_elsewhere, effect.count);
