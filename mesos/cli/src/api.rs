@@ -36,8 +36,13 @@ const REDIRECTS_MAX: usize = 3;
 const RETRY_DELAY: Duration = Duration::from_millis(250);
 
 /// The bodies of 503 responses that precede any processing of the request. Mesos has no error codes.
-const NOT_READY: [&str; 3] =
-    ["No leader elected", "Master has not finished recovery", "Process 'slave(1)' is not running"];
+const NOT_READY: [&str; 5] = [
+    "No leader elected",
+    "Master has not finished recovery",
+    "Agent has not finished recovery",
+    "Process 'slave(1)' is not running",
+    "Process 'jobs' is not running",
+];
 
 const MASTER: &str = "master";
 
