@@ -152,7 +152,7 @@ pub struct ServerStatus {
     pub is_checking_log: bool,
 }
 
-/// The agents that could contradict an outdated log. Meanwhile no instance with a volume starts, and no task stops.
+/// The agents that could contradict an outdated log. Meanwhile no instance with a volume starts or stops.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AgentWait {
@@ -185,8 +185,8 @@ impl std::fmt::Display for AgentWait {
         };
         write!(
             f,
-            "the job log may be older than the cluster: waiting {awaited} before an instance with a volume starts or a \
-             task stops; see 'mesos agents --awaited' and 'mesos job stop-waiting'"
+            "the job log may be older than the cluster: waiting {awaited} before an instance with a volume starts or \
+             stops; see 'mesos agents --awaited' and 'mesos job stop-waiting'"
         )
     }
 }

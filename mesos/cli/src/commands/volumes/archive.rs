@@ -46,7 +46,12 @@ impl<'a> Source<'a> {
         Export { snapshot: name, scope, .. }: &'a Export,
     ) -> anyhow::Result<Self> {
         let is_snapshot = inventory.snapshots(scope).any(|it| it.item.name == *name || it.item.id == *name);
-        if is_snapshot || inventory.volumes(scope).all(|it| it.item.name() != name) {
+        if !is_snapshot && inventory.volumes(scope).all(|it| it.item.name() != name) {
+            bail!(
+                "unknown snapshot '{name}', and no volume has that name: see 'mesos volumes' and its --snapshots"
+            );
+        }
+        if is_snapshot {
             let snapshot = lookup::snapshot(inventory, name, scope)?;
             let name = &snapshot.item.name;
             return Ok(Self {
@@ -122,7 +127,7 @@ pub(super) async fn export(args: &Export) -> anyhow::Result<()> {
 /// Writes a response's body, and returns its length.
 async fn copy(agent: &Api, mut response: ClientResponse, output: &mut dyn Write) -> anyhow::Result<u64> {
     let mut bytes = 0;
-    let hint = "the archive is incomplete: see the provider's last error in 'mesos volumes --pools'";
+    let hint = "the archive is incomplete: see the agent's log, or a provider's last error in 'mesos volumes --pools'";
     while let Some(chunk) = agent.chunk(&mut response).await.context(hint)? {
         put(output, &chunk)?;
         bytes += chunk.len() as u64;
