@@ -85,7 +85,7 @@ impl Nested {
         let parent = Some(Box::new(self.parent.clone()));
         let id = ContainerId { value: format!("check-{}", Uuid::new_v4()), parent };
         let is_launched = AtomicBool::new(false);
-        let outcome = within(timeout, self.probe(&id, command, &is_launched)).await;
+        let outcome = self.probe(&id, command, timeout, &is_launched).await;
         if matches!(outcome, Outcome::TimedOut | Outcome::Interrupted) {
             // The session terminates once its client disconnects, and only a terminated container can be removed.
             let _ = self.containers.wait(id.clone()).await;
@@ -98,7 +98,8 @@ impl Nested {
             (true, false) => launched.push(command.clone()),
             // The fault is in the agent or one of its modules, and says nothing about the task.
             (false, true) if outcome != Outcome::Interrupted => {
-                log_line(&format!("Skipping a check that the agent could not launch: {outcome:?}"));
+                let reason = if let Outcome::Failed(text) = &outcome { text } else { "timed out" };
+                log_line(&format!("Skipping a check that the agent could not launch: {reason}"));
                 return Outcome::Interrupted;
             }
             _ => {}
@@ -106,17 +107,26 @@ impl Nested {
         outcome
     }
 
-    async fn probe(&self, id: &ContainerId, command: &CommandInfo, is_launched: &AtomicBool) -> Outcome {
+    async fn probe(
+        &self,
+        id: &ContainerId,
+        command: &CommandInfo,
+        timeout: Option<Duration>,
+        is_launched: &AtomicBool,
+    ) -> Outcome {
         let command = with_variables_of(command, &self.task);
         let on_launch = || is_launched.store(true, Ordering::Relaxed);
-        match self.containers.session(id.clone(), command, on_launch).await {
-            Ok(()) => {}
+        let session = self.containers.session(id.clone(), command, on_launch);
+        match tokio::time::timeout(timeout.unwrap_or(Duration::MAX), session).await {
+            Ok(Ok(())) => {}
             // The agent is unavailable, which is not a failure of the task.
-            Err(CallError::Unreachable { .. } | CallError::Refused { code: 503, .. }) => {
+            Ok(Err(CallError::Unreachable { .. } | CallError::Refused { code: 503, .. })) => {
                 return Outcome::Interrupted;
             }
-            Err(CallError::Refused { text, .. }) => return Outcome::Failed(text),
+            Ok(Err(CallError::Refused { text, .. })) => return Outcome::Failed(text),
+            Err(_) => return Outcome::TimedOut,
         }
+        // The command has exited. The timeout does not apply to the cleanup of its container, which may call modules.
         match self.containers.wait(id.clone()).await {
             Ok(Some(ended)) => ended.exit_status.map_or_else(unknown, Outcome::of_wait_status),
             Ok(None) => unknown(),

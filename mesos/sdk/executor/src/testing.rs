@@ -92,7 +92,7 @@ impl FakeAgentProcess {
     }
 
     /// Starts a session. It exits immediately if its command is a number, and otherwise when its connection
-    /// closes.
+    /// closes. The output of `slow-cleanup` ends at once, but its container only when a test ends it.
     fn session(
         &mut self,
         cx: &mut Context<Self>,
@@ -108,11 +108,12 @@ impl FakeAgentProcess {
         let closed = id.clone();
         cx.run(writer.closed(), move |p, _, ()| {
             let nested = p.nested.iter_mut().find(|nested| nested.id == closed).unwrap();
-            if nested.exit_status.is_none() {
+            if nested.exit_status.is_none() && nested.session.is_some() {
                 nested.end(9);
             }
         });
-        let session = exit_status.is_none().then_some(writer);
+        let is_running = exit_status.is_none() && command != "slow-cleanup";
+        let session = is_running.then_some(writer);
         let (signals, waiting) = (Vec::new(), Vec::new());
         self.nested.push(Nested { id, command, signals, exit_status, waiting, session, removed: false });
         Response::stream("application/recordio", reader).into()

@@ -186,6 +186,21 @@ async fn failure_to_launch_a_check_that_has_run_before_does_not_count() {
     assert!(statuses[1].message().contains("exited with status 2"), "{}", statuses[1].message());
 }
 
+#[tokio::test]
+async fn slow_cleanup_of_a_check_is_no_timeout() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    let check = HealthCheck { timeout_seconds: Some(3.0), ..health_check("slow-cleanup", 1) };
+    f.agent.launch_group(vec![TaskInfo { health_check: Some(check), ..task("t", "task") }]).await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    while f.agent.nested("slow-cleanup").await.is_empty() {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+    tokio::time::sleep(Duration::from_millis(3500)).await;
+    f.agent.end("slow-cleanup", 0).await;
+    let status = f.expect_all(&[("t", TaskState::TaskRunning)]).await.remove(0);
+    assert_eq!(status.healthy, Some(true), "{}", status.message());
+}
+
 /// Launches a group of a main task, one init step and one sidecar with these commands.
 async fn launch_ordered(f: &mut Fixture, [main, init, sidecar]: [&str; 3]) {
     let member =
