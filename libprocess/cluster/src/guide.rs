@@ -49,7 +49,8 @@
 //! key. Send the last requests of such an actor in a [handover](libprocess::Node::add_handover) that you add after
 //! building the cluster, so that it runs before the cluster's own.
 //!
-//! To stop a whole service, let the clients leave first: the last member waits only for nodes that have begun to leave.
+//! To stop a whole service, let the clients leave first: the last member waits only for nodes that have begun to leave,
+//! which in a graceful shutdown is after your own handovers.
 //! A tell that is queued for a key whose actor is stopping starts that actor again on the last member. Allow a timeout
 //! of twice the time of a stop hook for that.
 //!

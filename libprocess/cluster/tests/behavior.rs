@@ -474,6 +474,20 @@ fn members_that_stop_together_run_their_stop_hooks_at_the_same_time() {
 }
 
 #[test]
+fn node_that_has_resigned_learns_of_a_leaving_owner_before_that_one_is_gone() {
+    check(0..4, |sim| {
+        let mut fixture = Fixture::new(sim);
+        let [(owner, leaving), (slow, _)] = fixture.members();
+        let (_, client) = fixture.client();
+        let (moved, busy) = (fixture.key_on(&client, owner), fixture.key_on(&client, slow));
+        client.keys("lists").get(busy).try_tell(&Do::Sleep(2 * TTL)).unwrap();
+        assert_eq!(fixture.sim.wait(TTL / 2, client.leave()), None);
+        fixture.wait(leaving.leave()).unwrap();
+        assert_ne!(client.owner(&moved), Some(fixture.sim.address(owner)));
+    });
+}
+
+#[test]
 fn dropped_shutdown_does_not_hold_the_last_member() {
     let mut sim = Simulation::new(0);
     let mut fixture = Fixture::new(&mut sim);

@@ -21,6 +21,10 @@ use crate::view::{Holding, Role, Step, View, entry_value, leaving_entry_name, sh
 /// The least time between two listings.
 const LISTING_GAP: Duration = Duration::from_millis(10);
 
+/// The time between two listings of a node that has resigned. The others no longer tell it of changes, and it must learn
+/// that an owner has left while that one still lingers.
+const RESIGNED_INTERVAL: Duration = Duration::from_millis(40);
+
 /// The number of changes that are sent to the store at once.
 const CONCURRENT_CHANGES: usize = 32;
 
@@ -96,7 +100,10 @@ impl<'a> Reconciler<'a> {
 
     async fn wait(&self) {
         self.term.sleep(LISTING_GAP).await;
-        self.shared.node.clock().timeout(self.term.interval(), self.shared.refresh.notified()).await;
+        let has_resigned = self.shared.departure.read(|departure| departure.has_resigned);
+        let interval =
+            if has_resigned { self.term.interval().min(RESIGNED_INTERVAL) } else { self.term.interval() };
+        self.shared.node.clock().timeout(interval, self.shared.refresh.notified()).await;
     }
 
     async fn list(&self) -> Result<View, StoreError> {
