@@ -123,7 +123,8 @@ fn endurance_no_removed_member_returns_and_no_daemon_is_cut_off() {
 
 #[test]
 fn restored_copy_learns_of_later_nodes_and_the_audit_log_names_the_author() {
-    let Some(mut secure) = Secure::init("") else { return };
+    let Some(mut secure) = Secure::init("--master 127.0.0.1") else { return };
+    secure.copies = true;
     secure.shell("cp -a security backup");
     secure.succeed("security add-node agent 127.0.0.2", &[]);
     secure.add_master("127.0.0.1", &[]);
