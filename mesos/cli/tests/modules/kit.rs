@@ -196,7 +196,7 @@ fn object_authorizer_decides_on_the_size_and_name_of_a_volume() {
 #[test]
 fn object_authorizer_decides_on_the_image_of_a_standalone_container() {
     let Some(module) = Generated::new("ObjectAuthorizer") else { return };
-    let denied = "request.object.container_info.mesos.image.docker.name == 'banned'";
+    let denied = "('mesos-image', 'banned') in map(tuple, context.invocation_metadata())";
     module.edit("request.object.task_info.container.docker.privileged", denied);
     let cluster = Cluster::separate(1, &[], &[&module.flag(&[("deadline", "30secs")]), "--authorizer=site"]);
     let (shell, agent) = (Shell::of(&cluster), cluster.agent(0));

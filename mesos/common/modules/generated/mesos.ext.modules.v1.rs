@@ -313,9 +313,6 @@ pub struct AuthorizationObject {
     /// The guarantee of the quota of the role in `value`.
     #[prost(message, repeated, tag = "11")]
     pub quota_guarantee: ::prost::alloc::vec::Vec<::mesos_api::v1::Resource>,
-    /// The image and volumes of a standalone or nested container that is about to be launched.
-    #[prost(message, optional, tag = "12")]
-    pub container_info: ::core::option::Option<::mesos_api::v1::ContainerInfo>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AuthorizeResponse {

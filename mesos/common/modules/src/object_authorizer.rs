@@ -11,8 +11,12 @@ use tonic::Request;
 use tracing::info;
 
 use crate::access::wire_subject;
+use crate::requester::metadata_value;
 use crate::wire::{AuthorizationObject, AuthorizeRequest};
 use crate::{CallError, ObjectAuthorizer};
+
+/// The key in a call's metadata that has each image of a container to be launched.
+const IMAGE: &str = "mesos-image";
 
 /// The actions that have no object, so that the module's decision can stand in for an approver.
 const WITHOUT_OBJECT: [Action; 3] = [Action::ViewFlags, Action::SetLogLevel, Action::ViewResourceProvider];
@@ -80,7 +84,11 @@ impl Authorizer for ObjectModuleAuthorizer {
                 action: action.to_owned(),
                 object: (!object.is_any()).then(|| wire_object(&object)),
             };
-            let response = service.authorize(Request::new(request)).await;
+            let mut request = Request::new(request);
+            for image in object.images().into_iter().filter_map(metadata_value) {
+                request.metadata_mut().append(IMAGE, image);
+            }
+            let response = service.authorize(request).await;
             let response = response.map_err(|status| CallError::new(&module, &status))?.into_inner();
             if !response.allowed && !response.reason.is_empty() {
                 info!(module, principal, action, reason = response.reason, "module denied a request");
@@ -124,7 +132,6 @@ fn wire_object(object: &Object) -> AuthorizationObject {
         resource: object.resource.as_deref().cloned(),
         command: object.command.as_deref().map(redact::command).map(Box::new),
         container_id: object.container.as_deref().cloned(),
-        container_info: object.container_info.as_deref().map(redact::container),
         machine_id: object.machine.as_deref().cloned(),
         weight: object.weight.as_deref().cloned(),
         quota_guarantee: object.quota.iter().flat_map(|quota| quota.guarantee.clone()).collect(),

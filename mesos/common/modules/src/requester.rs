@@ -2,6 +2,7 @@
 
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 use tonic::Request;
+use tonic::metadata::AsciiMetadataValue;
 
 /// The characters, besides those outside ASCII, that are percent-encoded in metadata.
 const ENCODED: &AsciiSet = &CONTROLS.add(b' ').add(b'%');
@@ -10,6 +11,11 @@ const PRINCIPAL: &str = "mesos-principal";
 const ROLE: &str = "mesos-role";
 const USER: &str = "mesos-user";
 const FRAMEWORK_ID: &str = "mesos-framework-id";
+
+/// Encodes any text for a call's metadata.
+pub(crate) fn metadata_value(text: &str) -> Option<AsciiMetadataValue> {
+    utf8_percent_encode(text, ENCODED).to_string().parse().ok()
+}
 
 /// The container for which the agent resolves a secret. It travels in the call's gRPC metadata.
 ///
@@ -52,9 +58,7 @@ impl Requester {
             (FRAMEWORK_ID, &self.framework_id),
         ];
         for (key, text) in all {
-            if let Some(Ok(value)) =
-                text.as_ref().map(|text| utf8_percent_encode(text, ENCODED).to_string().parse())
-            {
+            if let Some(value) = text.as_deref().and_then(metadata_value) {
                 request.metadata_mut().insert(key, value);
             }
         }

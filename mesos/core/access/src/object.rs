@@ -46,7 +46,7 @@ pub struct Object {
     /// A container.
     pub container: Option<Arc<ContainerId>>,
     /// The image and volumes of a container to be launched.
-    pub container_info: Option<Arc<ContainerInfo>>,
+    container_info: Option<Arc<ContainerInfo>>,
     /// A machine.
     pub machine: Option<Arc<MachineId>>,
 }
@@ -92,6 +92,20 @@ impl Object {
     #[must_use]
     pub fn of_value(value: impl Into<Arc<str>>) -> Object {
         Object { value: Some(value.into()), ..Object::default() }
+    }
+
+    /// Returns the names of the images of a [container to be launched](Object::with_container_info), and of its volumes.
+    #[must_use]
+    pub fn images(&self) -> Vec<&str> {
+        let Some(container) = self.container_info.as_deref() else { return Vec::new() };
+        let own = container.mesos.iter().filter_map(|mesos| mesos.image.as_ref());
+        let of_volumes = container.volumes.iter().filter_map(|volume| volume.image.as_ref());
+        let mut names = Vec::from_iter(container.docker.as_ref().map(|docker| docker.image.as_str()));
+        for image in own.chain(of_volumes) {
+            names.extend(image.docker.as_ref().map(|docker| docker.name.as_str()));
+            names.extend(image.appc.as_ref().map(|appc| appc.name.as_str()));
+        }
+        names
     }
 
     /// Returns whether this is the empty object, which means any object.

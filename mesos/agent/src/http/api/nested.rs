@@ -93,7 +93,9 @@ pub(super) async fn authorize_launch(
         command.user = user_of(&incoming.view, parent).await?;
     }
     let mut object = object(incoming, id).with_command(command);
-    object.container_info = container.cloned().map(Arc::new);
+    if let Some(container) = container {
+        object = object.with_container_info(container.clone());
+    }
     authorize_object(incoming, action, object).await
 }
 
