@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
+use libprocess::FutureError;
 use libprocess::remote::{Admission, AskError, RawRequest};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -52,6 +53,15 @@ enum Stage {
     Draining,
     Stopping,
     Released,
+}
+
+/// The actors of a kind have not stopped cleanly.
+#[derive(Debug, thiserror::Error)]
+#[error("kind '{kind}' in shard {shard}: {cause}")]
+pub(crate) struct StopError {
+    kind: String,
+    shard: ShardId,
+    cause: FutureError,
 }
 
 struct Held {
@@ -217,14 +227,14 @@ impl Shard {
         }
     }
 
-    /// Returns the cause if a stop has failed.
-    pub(crate) async fn stop_actors(&self) -> Result<(), String> {
+    /// Waits for all kinds, and returns the first failure.
+    pub(crate) async fn stop_actors(&self) -> Result<(), StopError> {
         let stops: Vec<_> =
             self.close(Stage::Stopping).into_iter().map(|(kind, host)| (kind, host.shutdown())).collect();
         let mut outcome = Ok(());
         for (kind, stop) in stops {
-            outcome = outcome
-                .and(stop.await.map_err(|error| format!("kind '{kind}' in shard {}: {error}", self.id)));
+            let stopped = stop.await.map_err(|cause| StopError { kind, shard: self.id, cause });
+            outcome = outcome.and(stopped);
         }
         self.close(Stage::Released);
         outcome

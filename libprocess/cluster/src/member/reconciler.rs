@@ -229,9 +229,9 @@ impl<'a> Reconciler<'a> {
             shard.finish_requests(&shared).await;
             shared.departure.update(|departure| departure.draining_shards -= 1);
             if let Err(cause) = shard.stop_actors().await {
-                warn!(cause, "handing over a shard whose actors have not stopped cleanly");
+                warn!(%cause, "handing over a shard whose actors have not stopped cleanly");
                 if shared.phase.read(|phase| *phase == Phase::Leaving) {
-                    shared.unclean_stop.lock().get_or_insert(cause);
+                    shared.unclean_stop.lock().get_or_insert(cause.to_string());
                 }
             }
             drop(awaited);
