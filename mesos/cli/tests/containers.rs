@@ -119,6 +119,21 @@ fn container_survives_an_agent_crash_and_its_exit_status_is_recovered() {
 }
 
 #[test]
+fn launch_of_a_missing_program_fails() {
+    let standalone = StandaloneAgent::start();
+    for program in ["no-such-program", "./sh", "/no/such/program"] {
+        let failed = standalone.call(&["launch", "--id", "c", "--", program]);
+        let cause = format!("Failed to exec '{program}': No such file or directory");
+        assert!(failed.code == Some(1) && failed.stderr.contains(&cause), "{failed:?}");
+    }
+    // A fetched program is found in the sandbox.
+    let uri = ["--uri", "/bin/true"];
+    standalone.done(&[&["launch", "--id", "c"], &uri[..], &["--", "./true"]].concat());
+    let ended = standalone.call(&["wait", "c"]);
+    assert!(!ended.stdout.contains("No such file"), "{ended:?}");
+}
+
+#[test]
 fn id_of_an_exited_container_is_not_matched_as_a_prefix() {
     let standalone = StandaloneAgent::start();
     standalone.done(&["launch", "--id", "web", "exit 4"]);

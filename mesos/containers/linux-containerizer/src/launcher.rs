@@ -211,6 +211,7 @@ fn spec(
         task,
         stand_in: plan.subject.record.stand_in,
         waits_for_orphans: !plan.id.is_root() && plan.config.class != ContainerClass::Debug,
+        requires_program: plan.config.standalone,
         process_list: process_list.to_string(),
     })
 }

@@ -13,6 +13,7 @@ use mesos_api::v1::CommandInfo;
 use mesos_linux::mounts::Missing;
 use mesos_linux::namespaces::Children;
 use mesos_linux::process::exit;
+use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
@@ -100,12 +101,30 @@ fn become_command(
     if !is_supervisor_alive(report) {
         return Err(HelperError::Precondition("the supervisor has exited".into()));
     }
+    if spec.requires_program && command.shell == Some(false) {
+        change_directory(isolation, &spec.sandbox)?;
+        require_program(&spec.environment, command.value())?;
+    }
     // The command runs even if the agent has exited.
     let _ = report.write_all(FETCHED.as_bytes());
     change_directory(isolation, &spec.sandbox)?;
     stdin.connect()?;
     confine::drop_privileges(isolation)?;
     Err(exec(&spec.environment, command))
+}
+
+/// Fails if `exec` will not find the program. Its other errors end the command after the launch.
+fn require_program(environment: &BTreeMap<String, String>, program: &str) -> Result<(), HelperError> {
+    let may_exist = |path: &Path| path.try_exists().unwrap_or(true);
+    let is_found = match environment.get("PATH") {
+        _ if program.contains('/') => may_exist(Path::new(program)),
+        Some(path) => std::env::split_paths(path).any(|directory| may_exist(&directory.join(program))),
+        None => true,
+    };
+    match is_found {
+        true => Ok(()),
+        false => Err(HelperError::Exec { program: program.into(), cause: Errno::ENOENT.into() }),
+    }
 }
 
 /// Changes into the command's working directory: the sandbox, unless the image specifies another.

@@ -59,6 +59,9 @@ pub(crate) struct Spec {
     /// Whether processes that outlive a command killed by `SIGTERM` get that signal too, and time to exit.
     #[serde(default)]
     pub(crate) waits_for_orphans: bool,
+    /// Whether a missing program fails the launch, and not only the command.
+    #[serde(default)]
+    pub(crate) requires_program: bool,
     /// The container's [`mesos_os::ProcessList`], in its displayed form.
     #[serde(default)]
     pub(crate) process_list: String,
