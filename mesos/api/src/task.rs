@@ -1,8 +1,28 @@
 //! Properties of tasks that masters, agents and executors share.
 
+use crate::v1::environment::Variable;
 use crate::v1::task_status::Reason;
-use crate::v1::{ContainerInfo, DrainConfig, KillPolicy};
+use crate::v1::{CommandInfo, ContainerInfo, DrainConfig, KillPolicy};
 use crate::v1::{TaskState, TaskStatus};
+
+/// The request travels as a variable, because executors pass those on and older agents accept them.
+const HOOK_VARIABLES: &str = "MESOS_INHERIT_HOOK_VARIABLES";
+
+impl CommandInfo {
+    /// Requests, for a nested container, the variables that hooks have given to its executor.
+    pub fn inherit_hook_variables(&mut self) {
+        let request =
+            Variable { name: HOOK_VARIABLES.into(), value: Some("1".into()), ..Variable::default() };
+        self.environment.get_or_insert_default().variables.push(request);
+    }
+
+    /// Returns whether the command has [requested](Self::inherit_hook_variables) the variables of hooks.
+    #[must_use]
+    pub fn inherits_hook_variables(&self) -> bool {
+        let mut variables = self.environment.iter().flat_map(|environment| &environment.variables);
+        variables.any(|variable| variable.name == HOOK_VARIABLES)
+    }
+}
 
 impl ContainerInfo {
     /// Returns whether a nested container shares its parent's cgroups, which is the default.

@@ -195,6 +195,14 @@ fn every_form_of_a_job_matches_docker() {
         }
     }
 
+    apply(
+        "host",
+        "command = 'echo hooked $MESOS_HOOKED; sleep 100'\ninit = [{ name = 'i', args = ['true'] }]",
+    );
+    let output = until("its output", || Some(job("logs host")).filter(|output| output.contains("hooked")));
+    assert_eq!(output.trim(), "hooked yes");
+    job("stop host");
+
     for (image, ..) in COMMANDS {
         for (suffix, arguments) in [("default", vec![]), ("own", vec!["echo", "own"])] {
             let name = format!("{image}-{suffix}");

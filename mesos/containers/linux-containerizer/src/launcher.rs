@@ -271,7 +271,7 @@ fn environment(
 ) -> Result<BTreeMap<String, String>, ContainerError> {
     let environment = match &isolation.process {
         Some(process) => process.environment.clone(),
-        None => merge_variables(plan, isolation, stays_root),
+        None => merge_variables(plan, isolation, stays_root)?,
     };
     for (name, value) in &environment {
         if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {
@@ -287,10 +287,18 @@ fn environment(
 ///
 /// A proxy process, or a command whose image applies to its task, keeps running as root and must not receive
 /// any of the task's variables.
-fn merge_variables(plan: &Plan, isolation: &LaunchInfo, stays_root: bool) -> BTreeMap<String, String> {
+fn merge_variables(
+    plan: &Plan,
+    isolation: &LaunchInfo,
+    stays_root: bool,
+) -> Result<BTreeMap<String, String>, ContainerError> {
     let mut environment = match plan.config.class {
         // A debug container inherits its parent's environment.
         ContainerClass::Debug => parent_environment(&plan.subject.directory),
+        ContainerClass::Default if !plan.id.is_root() && plan.config.command.inherits_hook_variables() => {
+            let path = plan.subject.root.file(ContainerDir::LAUNCH_INFO);
+            root_hook_variables(&plan.subject).map_err(ContainerError::file("read", path))?
+        }
         ContainerClass::Default => BTreeMap::new(),
     };
     environment.extend(plan.config.environment.clone());
@@ -301,13 +309,19 @@ fn merge_variables(plan: &Plan, isolation: &LaunchInfo, stays_root: bool) -> BTr
         environment.extend(plain_variables(&plan.config.command));
     }
     environment.entry("PATH".into()).or_insert_with(|| DEFAULT_PATH.into());
-    environment
+    Ok(environment)
 }
 
 /// Returns the variables that hooks have added, with the values of secrets.
 pub(crate) fn hook_variables(config: &ContainerConfig, isolation: &LaunchInfo) -> BTreeMap<String, String> {
     let value = |name| config.environment.get(name).or_else(|| isolation.environment.get(name));
     config.hook_variables.iter().filter_map(|name| Some((name.clone(), value(name)?.clone()))).collect()
+}
+
+/// Returns the variables that hooks have given to the root of a nested container.
+pub(crate) fn root_hook_variables(subject: &Subject) -> io::Result<BTreeMap<String, String>> {
+    let root: Option<Spec> = subject.root.read_json(ContainerDir::LAUNCH_INFO)?;
+    Ok(root.map(|spec| spec.hook_variables).unwrap_or_default())
 }
 
 /// Returns the command's variables, except secrets, which an isolator resolves.

@@ -23,7 +23,6 @@ use crate::image_accounts::{Accounts, Ids};
 use crate::isolator::{BoxError, Launch};
 use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::launcher::{DEFAULT_PATH, plain_variables};
-use crate::runtime::ContainerDir;
 use crate::sandbox;
 
 /// Docker's defaults: CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID, SETPCAP, NET_BIND_SERVICE, NET_RAW,
@@ -158,10 +157,7 @@ fn inherit(launch: &Launch<'_>, target: LaunchInfo, info: &mut LaunchInfo) -> Re
 /// Returns the variables that hooks have given to the container's executor, which may be the container itself.
 fn hook_variables(launch: &Launch<'_>, info: &LaunchInfo) -> Result<BTreeMap<String, String>, BoxError> {
     match launch.parent {
-        Some(_) => {
-            let root: Option<Spec> = launch.subject.root.read_json(ContainerDir::LAUNCH_INFO)?;
-            Ok(root.map(|spec| spec.hook_variables).unwrap_or_default())
-        }
+        Some(_) => Ok(crate::launcher::root_hook_variables(launch.subject)?),
         None => Ok(crate::launcher::hook_variables(launch.config, info)),
     }
 }

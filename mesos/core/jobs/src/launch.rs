@@ -187,8 +187,10 @@ impl Launch<'_> {
             uris: uris.map(|uri| command_info::Uri { value: uri.clone(), ..Default::default() }).collect(),
             environment: Some(Environment { variables: variables.collect() }),
         };
-        if let Some(options) = spec.process_options(program) {
-            options.add_to(&mut command);
+        match spec.process_options(program) {
+            Some(options) => options.add_to(&mut command),
+            None if spec.is_group() => command.inherit_hook_variables(),
+            None => {}
         }
         Some(command)
     }

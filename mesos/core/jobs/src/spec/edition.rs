@@ -62,7 +62,7 @@ impl<'de> Deserialize<'de> for ImageUser {
 }
 
 impl Spec {
-    /// Returns whether edition 2 has an effect on this job.
+    /// Returns whether this job has an image under edition 2, which needs support from the agent.
     pub fn has_oci_images(&self) -> bool {
         self.edition == Edition::Second && self.images().next().is_some()
     }
