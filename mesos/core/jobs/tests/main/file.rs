@@ -78,6 +78,10 @@ fn error_names_the_line_and_field() {
             "line 7: files[0].template: 'A' is not in 'env'",
         ),
         (
+            "files = [{ path = 'a', template = '{{ env.MESOS_SANDBOX }}' }]",
+            "line 3: files[0].template: 'MESOS_SANDBOX' is not in 'env', because the containers",
+        ),
+        (
             "[[files]]\npath = 'a'\ntemplate = '{% include \"/etc/passwd\" %}'",
             "line 5: files[0].template: 'include' is not",
         ),

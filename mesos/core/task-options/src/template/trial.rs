@@ -15,6 +15,9 @@ const JOB_INSTRUCTIONS_MAX: u64 = 100_000;
 const FEW_ENDPOINTS: u32 = 5;
 const MANY_ENDPOINTS: u32 = 64;
 
+const SANDBOX_HINT: &str = ", because the containers that share the file have different sandboxes; \
+    use a relative path, or pass $MESOS_SANDBOX in 'command'";
+
 /// What is known about a task before it exists.
 #[derive(Clone, Debug, Default)]
 pub struct Sample {
@@ -61,7 +64,8 @@ impl Template {
                 sample.secrets.contains(name)
             };
             if !exists {
-                return Err(Error::at(*line, format!("'{}' is not in '{table}'", name.escape_debug())));
+                let hint = if *table == values::ENV && name == "MESOS_SANDBOX" { SANDBOX_HINT } else { "" };
+                return Err(Error::at(*line, format!("'{}' is not in '{table}'{hint}", name.escape_debug())));
             }
         }
         let mut outcome = self.attempt(sample, FEW_ENDPOINTS, budget);
