@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use mesos_api::internal::{ResourceVersionUuid, RunTaskGroupMessage, RunTaskMessage};
 use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{ExecutorInfo, FrameworkId, Task as TaskProto, TaskGroupInfo, TaskInfo, TaskState, Uuid};
+use mesos_api::v1::{
+    ContainerInfo, ExecutorInfo, FrameworkId, Task as TaskProto, TaskGroupInfo, TaskInfo, TaskState, Uuid,
+};
 use mesos_resources::{Conversion, Resources, format};
 
 use crate::agents::agent::Agent;
@@ -49,6 +51,21 @@ fn user_of<'a>(task: &'a TaskInfo, default: &'a str) -> &'a str {
     own.or_else(|| executor.and_then(|command| command.user.as_deref())).unwrap_or(default)
 }
 
+/// Describes what else may have been denied: the image, by an authorizer module, or its user.
+fn image_hints(task: &TaskInfo) -> String {
+    image_name_hint(task) + &image_user_hint(task)
+}
+
+fn image_name_hint(task: &TaskInfo) -> String {
+    let name = |container: &ContainerInfo| {
+        let image = container.mesos.as_ref().and_then(|mesos| mesos.image.as_ref()?.docker.as_ref());
+        let of_docker = container.docker.as_ref().map(|docker| &docker.image);
+        image.map(|image| &image.name).or(of_docker).map(|name| format!(" with image '{name}'"))
+    };
+    let of_executor = task.executor.as_ref().and_then(|executor| executor.container.as_ref());
+    task.container.iter().chain(of_executor).find_map(name).unwrap_or_default()
+}
+
 fn image_user_hint(task: &TaskInfo) -> String {
     match mesos_access::users::of_images(task).next().as_deref() {
         None => String::new(),
@@ -86,7 +103,7 @@ impl Cluster {
         let Some(framework) = self.framework(&id) else { return };
         if !allowed {
             let user = user_of(&task, &framework.info.user);
-            let error = format!("Not authorized to launch as user '{user}'{}", image_user_hint(&task));
+            let error = format!("Not authorized to launch as user '{user}'{}", image_hints(&task));
             self.fail_task(&id, &task, Reason::TaskUnauthorized, &error, cx);
             return;
         }
@@ -217,7 +234,7 @@ impl Cluster {
                     "Task '{}' is not authorized to launch as user '{}'{}",
                     task.info.task_id,
                     own.unwrap_or(&framework.info.user),
-                    image_user_hint(&task.info)
+                    image_hints(&task.info)
                 ),
             ));
         }

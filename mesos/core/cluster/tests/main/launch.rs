@@ -217,6 +217,27 @@ fn unauthorized_task_is_an_error() {
 }
 
 #[test]
+fn denial_of_a_task_names_its_image() {
+    use mesos_api::v1::{ContainerInfo, container_info};
+
+    let mut world = World::new();
+    let (agent, _) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    world.authorizer = Authorizer::Rules(|_, action, _| action != Action::RunTask);
+    let offer = world.one_offer(&id);
+    let docker = container_info::DockerInfo { image: "redis:7".into(), ..Default::default() };
+    let mut denied = task("denied", &agent);
+    denied.container = Some(ContainerInfo {
+        r#type: container_info::Type::Docker.into(),
+        docker: Some(docker),
+        ..ContainerInfo::default()
+    });
+    world.accept(connection, &id, &[offer.id], vec![launch(vec![denied])]);
+    let status = world.last_status(connection);
+    assert_eq!(status.message(), "Not authorized to launch as user 'nobody' with image 'redis:7'");
+}
+
+#[test]
 fn tasks_are_pending_during_authorization() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
