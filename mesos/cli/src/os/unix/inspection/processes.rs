@@ -1,5 +1,6 @@
 //! Finds the daemons that run on this machine.
 
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -33,9 +34,20 @@ fn daemon(pid: u32) -> Option<DaemonProcess> {
     let work_dir = work_dir.map(|path| {
         let link = directory.join("cwd");
         // An absolute path replaces the current directory.
-        fs::read_link(&link).unwrap_or(link).join(path)
+        as_seen_by(&directory, fs::read_link(&link).unwrap_or(link).join(path))
     });
     Some(DaemonProcess { role, pid, open_files_max, work_dir })
+}
+
+/// Returns the path at which this command reaches the file that another process has at `path`. The two differ
+/// if that process has other mounts, as in a container.
+fn as_seen_by(process: &Path, path: PathBuf) -> PathBuf {
+    let through_root = process.join("root").join(path.strip_prefix("/").unwrap_or(&path));
+    let identity = |path: &Path| fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
+    match identity(&through_root) {
+        Some(file) if identity(&path) != Some(file) => through_root,
+        _ => path,
+    }
 }
 
 /// Reads a file of NUL-terminated strings.
@@ -106,6 +118,16 @@ mod tests {
         ] {
             assert_eq!(role(&arguments(line)), expected, "{line}");
         }
+    }
+
+    #[test]
+    fn work_dir_of_a_daemon_with_other_mounts_is_reached_through_its_root() {
+        let process = tempfile::tempdir().unwrap();
+        let inside = process.path().join("root/only/in/the/container");
+        fs::create_dir_all(&inside).unwrap();
+        assert_eq!(as_seen_by(process.path(), "/only/in/the/container".into()), inside);
+        assert_eq!(as_seen_by(Path::new("/proc/self"), inside.clone()), inside);
+        assert_eq!(as_seen_by(process.path(), "/absent".into()), Path::new("/absent"));
     }
 
     #[test]
