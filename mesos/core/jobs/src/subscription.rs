@@ -13,7 +13,10 @@ use stout::Time;
 use crate::step::Step;
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-const REJECTED_ROLE_DELAY: Duration = Duration::from_secs(60);
+/// The delay before a rejected role is requested again. It starts short, because an outage of the master's
+/// authorizer looks like a rejection, and then doubles, because each attempt interrupts the subscription.
+const REJECTED_ROLE_DELAY_MIN: Duration = Duration::from_secs(8);
+const REJECTED_ROLE_DELAY_MAX: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Default)]
 pub(crate) struct Subscription {
@@ -21,6 +24,8 @@ pub(crate) struct Subscription {
     /// The roles that the master last accepted.
     accepted: BTreeSet<String>,
     rejected: BTreeMap<String, Rejection>,
+    /// The latest delay of each role that is wanted, and has not been accepted since its rejection.
+    delays: BTreeMap<String, Duration>,
     /// Whether new roles are added one at a time.
     is_probing: bool,
     /// Why the link is not up.
@@ -104,7 +109,10 @@ impl Subscription {
         match &new_roles[..] {
             [] => self.accepted.clear(),
             [role] => {
-                self.rejected.insert(role.clone(), Rejection { error, retry_at: now + REJECTED_ROLE_DELAY });
+                let doubled = self.delays.get(role).map(|delay| (*delay * 2).min(REJECTED_ROLE_DELAY_MAX));
+                let delay = doubled.unwrap_or(REJECTED_ROLE_DELAY_MIN);
+                self.delays.insert(role.clone(), delay);
+                self.rejected.insert(role.clone(), Rejection { error, retry_at: now + delay });
             }
             _ => self.is_probing = true,
         }
@@ -132,6 +140,7 @@ impl Subscription {
     /// Returns the roles for a new connection, if one is needed.
     pub(crate) fn next_request(&mut self, wanted: &BTreeSet<&String>, now: Time) -> Option<Vec<String>> {
         self.rejected.retain(|_, rejection| now < rejection.retry_at);
+        self.delays.retain(|role, _| wanted.contains(role) && !self.accepted.contains(role));
         let usable = wanted.iter().copied().filter(|role| !self.rejected.contains_key(*role));
         let (known, mut new): (Vec<_>, Vec<_>) = usable.partition(|role| self.accepted.contains(*role));
         let is_needed = match self.link {
@@ -182,5 +191,26 @@ impl Subscription {
                 (_, Announcement::Revived(_)) => step.call(Call::revive(Revive { roles })),
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rejected_role_is_requested_again_with_a_backoff() {
+        let role = "web".to_owned();
+        let wanted = BTreeSet::from([&role]);
+        let mut subscription = Subscription::default();
+        let mut requests = Vec::new();
+        for second in 0..180 {
+            let now = Time::default() + Duration::from_secs(second);
+            if subscription.next_request(&wanted, now).is_some() {
+                requests.push(second);
+                subscription.rejected("Not authorized".to_owned(), now);
+            }
+        }
+        assert_eq!(requests, [0, 8, 24, 56, 116, 176]);
     }
 }
