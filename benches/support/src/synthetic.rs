@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use libprocess::{Context, Node, Pid, Process, Upid};
+use libprocess::{Context, Node, Pid, Process, Upid, WireMessage};
+use mesos_api::ext::v1::{AgentAnnouncement, RegistrationExtension};
 use mesos_api::internal::{
     ExecutorToFrameworkMessage, FrameworkToExecutorMessage, RunTaskGroupMessage, RunTaskMessage,
     StatusUpdate, StatusUpdateAcknowledgementMessage, StatusUpdateMessage,
@@ -13,6 +14,7 @@ use mesos_api::internal::{PingSlaveMessage, PongSlaveMessage, RegisterSlaveMessa
 use mesos_api::v1::{AgentInfo, Attribute, agent_info, value};
 use mesos_api::v1::{FrameworkInfo, TaskInfo, TaskState, TaskStatus};
 use mesos_resources::Resources;
+use mesos_task_options::features::Feature;
 use tokio::sync::Semaphore;
 
 /// Interval at which the master pings an agent, starting at its registration.
@@ -150,10 +152,26 @@ impl Agent {
     /// Registers with retries, because a master that has just started ignores registrations.
     fn register(&mut self, cx: &mut Context<Self>) {
         if self.registered.is_some() {
-            cx.send(&self.master, &registration(self.number));
+            cx.send_raw(
+                &self.master,
+                RegisterSlaveMessage::wire_name(),
+                announced(&registration(self.number)),
+            );
             cx.delay(RETRY_INTERVAL, Self::register);
         }
     }
+}
+
+/// Encodes a registration with all features, without which a job with files is not placed on the agent.
+fn announced(registration: &RegisterSlaveMessage) -> Vec<u8> {
+    let mut announcement = AgentAnnouncement::default();
+    announcement.release = Some(mesos_daemon::version::RELEASE.to_owned());
+    announcement.features = Feature::ALL.map(|feature| feature.name().to_owned()).to_vec();
+    let mut extension = RegistrationExtension::default();
+    extension.announcement = Some(announcement);
+    let mut bytes = registration.encode_wire();
+    bytes.extend(mesos_api::protobuf::encode(&extension));
+    bytes
 }
 
 fn registration(number: usize) -> RegisterSlaveMessage {
