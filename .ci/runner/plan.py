@@ -66,6 +66,7 @@ RELEASE = [
     long_check("compat-semver", ".ci/compat semver", BUILT),
     long_check("modules-standalone", ".ci/modules standalone", BUILT),
     long_check("postgres", ".ci/postgres", BUILT),
+    long_check("benchmarks", ".ci/benchmarks", BUILT),
     long_check("jvm", ".ci/jvm"),
     long_check("faults", ".ci/faults"),
     long_check("survival", ".ci/survival", BUILT),
