@@ -72,7 +72,6 @@ fn container_with_an_image_survives_an_agent_crash() {
     standalone.done(&["launch", "--id=default", &image]);
     standalone.done(&["wait", "default"]);
     assert_eq!(standalone.done(&["logs", "default"]), "hello\n");
-    standalone.done(&["launch", "--id=missing", &image, "--", "/bin/bash"]);
-    let ended = standalone.call(&["wait", "missing"]);
-    assert!(ended.code != Some(0) && ended.stdout.contains("'/bin/bash'"), "{ended:?}");
+    let failed = standalone.call(&["launch", "--id=missing", &image, "--", "/bin/bash"]);
+    assert!(failed.code == Some(1) && failed.stderr.contains("'/bin/bash'"), "{failed:?}");
 }
