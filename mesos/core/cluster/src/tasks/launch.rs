@@ -5,9 +5,7 @@ use std::sync::Arc;
 
 use mesos_api::internal::{ResourceVersionUuid, RunTaskGroupMessage, RunTaskMessage};
 use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{
-    ContainerInfo, ExecutorInfo, FrameworkId, Task as TaskProto, TaskGroupInfo, TaskInfo, TaskState, Uuid,
-};
+use mesos_api::v1::{ExecutorInfo, FrameworkId, Task as TaskProto, TaskGroupInfo, TaskInfo, TaskState, Uuid};
 use mesos_resources::{Conversion, Resources, format};
 
 use crate::agents::agent::Agent;
@@ -57,13 +55,10 @@ fn image_hints(task: &TaskInfo) -> String {
 }
 
 fn image_name_hint(task: &TaskInfo) -> String {
-    let name = |container: &ContainerInfo| {
-        let image = container.mesos.as_ref().and_then(|mesos| mesos.image.as_ref()?.docker.as_ref());
-        let of_docker = container.docker.as_ref().map(|docker| &docker.image);
-        image.map(|image| &image.name).or(of_docker).map(|name| format!(" with image '{name}'"))
-    };
     let of_executor = task.executor.as_ref().and_then(|executor| executor.container.as_ref());
-    task.container.iter().chain(of_executor).find_map(name).unwrap_or_default()
+    let Some(container) = task.container.as_ref().or(of_executor) else { return String::new() };
+    let object = mesos_access::Object::default().with_container_info(container.clone());
+    object.images().first().map(|name| format!(" with image '{name}'")).unwrap_or_default()
 }
 
 fn image_user_hint(task: &TaskInfo) -> String {
