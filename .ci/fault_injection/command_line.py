@@ -58,7 +58,8 @@ def missing_requirements() -> list[str]:
 
 
 def build() -> Path:
-    subprocess.run(["cargo", "build", "--package", "mesos-cli", "--bin", "mesos"], cwd=REPOSITORY, check=True)
+    # The tests of the workspace need the binary, and their build is usually up to date.
+    subprocess.run(["cargo", "test", "--quiet", "--workspace", "--no-run"], cwd=REPOSITORY, check=True)
     query = ["cargo", "metadata", "--format-version=1", "--no-deps"]
     metadata = subprocess.check_output(query, cwd=REPOSITORY)
     return Path(json.loads(metadata)["target_directory"]) / "debug/mesos"

@@ -70,8 +70,8 @@ RELEASE = [
     long_check("jvm", ".ci/jvm"),
     long_check("faults", ".ci/faults"),
     long_check("survival", ".ci/survival", BUILT),
-    long_check("csi-kills", "cargo test -p mesos-cli --test main storage::crashes -- --ignored --nocapture"),
-    long_check("screenshots", "MESOS_TEST_SCREENSHOTS=/tmp/webui cargo test -p mesos-cli --test main webui"),
+    long_check("csi-kills", "cargo test --workspace --test main storage::crashes -- --ignored --nocapture"),
+    long_check("screenshots", "MESOS_TEST_SCREENSHOTS=/tmp/webui cargo test --workspace --test main webui"),
     long_check("random", ".ci/random"),
     long_check("cargo-clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
     long_check("cargo-doc", 'RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps'),
@@ -109,7 +109,6 @@ RELEASE = [
         "webui-scale",
         "cargo test --release -p mesos-cli --test main 100_000_tasks -- --ignored --nocapture",
     ),
-    # These link the system's OpenSSL. They are adjacent because each switch makes Cargo compile again.
     long_check("kill-leaders", ".ci/kill-leaders"),
     long_check("stop-leaders", ".ci/kill-leaders --stop"),
     long_check("kill-others", ".ci/kill-leaders --others"),
