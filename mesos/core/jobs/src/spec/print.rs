@@ -17,6 +17,11 @@ impl Spec {
             text +=
                 &format!("# Replace each {{ {MASK} = true }} with its secret before you apply this file.\n");
         }
+        // Scaling can set a count that a file may only keep.
+        if self.validate_min_healthy().is_err() {
+            document["keep_count"] = json!(true);
+            text += "# This file has keep_count because the job was scaled too low for update.min_healthy.\n";
+        }
         let Value::Object(mut keys) = document else { return text };
         remove_defaults(&mut keys, &json!(Self::default()));
         let mut sections = String::new();

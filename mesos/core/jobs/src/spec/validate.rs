@@ -385,6 +385,11 @@ impl Spec {
             "update.timeout",
             "must be longer than update.healthy_for",
         )?;
+        self.validate_min_healthy()
+    }
+
+    pub(super) fn validate_min_healthy(&self) -> Result<(), Problem> {
+        let update = self.update;
         let Some(minimum) = update.min_healthy else { return Ok(()) };
         if self.count == 0 || self.keep_count || self.kind == Kind::System {
             return Ok(());

@@ -142,6 +142,19 @@ fn file_can_keep_the_current_count() {
 }
 
 #[test]
+fn printed_file_applies_after_scaling_below_min_healthy() {
+    for update in ["{ min_healthy = 2 }", "{ min_healthy = 1, stop_first = true }"] {
+        let mut harness = running(&["a", "b"], 3);
+        harness.apply(&format!("command = 'two'; count = 3; update = {update}")).run(100);
+        harness.change(Change::Scale { count: 1 }).run(30);
+        let file = harness.scheduler.definition("job", None, &|_| true).unwrap().file;
+        let spec = mesos_jobs::Spec::parse(&file).expect(&file);
+        assert!(spec.keep_count, "{file}");
+        assert_eq!(spec.update, harness.status().spec.update);
+    }
+}
+
+#[test]
 fn manual_rollback_skips_restarts_and_failed_versions() {
     let mut harness = running(&["a"], 1);
     harness.apply("command = 'fail'").run(30);

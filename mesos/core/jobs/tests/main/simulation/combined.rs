@@ -460,7 +460,7 @@ fn rules_hold_for_10_seeds() {
 
 #[test]
 fn rules_hold_for_seeds_that_found_faults() {
-    for seed in [2821, 3824, 4463] {
+    for seed in [2821, 3824, 4463, 8044] {
         sweep(seed..seed + 1, combine);
     }
 }
