@@ -140,6 +140,7 @@ public class Drivers extends Recorder {
       System.gc();
       return delivered.stream().allMatch(it -> it.get() == null) && Thread.getAllStackTraces().size() <= threads;
     });
-    equal(true, new File("/proc/self/task").list().length < nativeThreads + 10);
+    // A driver's thread detaches from the JVM before it exits.
+    eventually(() -> new File("/proc/self/task").list().length < nativeThreads + 10);
   }
 }
