@@ -61,7 +61,7 @@ def long_check(name: str, command: str, needs: tuple[str, ...] = INSTALLED) -> S
 RELEASE = [
     long_check("readme", ".ci/readme fresh-clone"),
     long_check("system-openssl", "OPENSSL_NO_VENDOR=1 cargo test --workspace --target-dir target/system-ssl"),
-    long_check("endurance", "cargo test --workspace -- --ignored endurance"),
+    long_check("endurance", "cargo test --workspace --no-fail-fast -- --ignored --test-threads=1 endurance"),
     long_check("compat-examples", ".ci/compat examples", BUILT),
     long_check("compat-semver", ".ci/compat semver", BUILT),
     long_check("modules-standalone", ".ci/modules standalone", BUILT),
