@@ -269,6 +269,8 @@ fn master_flags(sim: &mut Simulation) -> Flags {
     Flags {
         max_agent_ping_timeouts: sim.random_range(2..4) as u32,
         agent_reregister_timeout: sim.random_duration(Duration::from_secs(10)..TIMEOUT_MAX),
+        // Offers pause for this long if too many agents of the registry never return.
+        allocator_recovery_timeout: TIMEOUT_MAX * 3,
         registry_gc_interval: Duration::from_secs(10),
         ..Flags::default()
     }
