@@ -218,9 +218,10 @@ impl Job {
     fn add_scheduled_run(&mut self, time: i64, now: Time) {
         let spec = Arc::clone(self.spec());
         let Some(schedule) = &spec.schedule else { return };
-        // A leader whose clock was behind has made a time of the past look as if it had not run.
+        // A leader whose clock was wrong has made a time look as if it had not run. Only a run that was too early by
+        // more than the usual skew is repeated.
         let has_run = self.header.runs.iter().any(|run| run.time == time && !self.is_requested(run.number));
-        if has_run && time <= self.rollout_began.as_secs() {
+        if has_run && time <= self.rollout_began.as_secs() + CLOCK_SKEW_MAX {
             self.header.edit().scheduled_until = now.as_secs();
             return;
         }

@@ -224,6 +224,12 @@ fn jobs_survive_the_faults_of_8_seeds() {
     sweep(0..8, |sim| survive(sim, 2));
 }
 
+/// The second of three leaders is an hour ahead, and the third is less than a minute behind the first.
+#[test]
+fn run_is_not_repeated_after_a_leader_with_a_wrong_clock() {
+    sweep([16150], |sim| survive(sim, 2));
+}
+
 #[test]
 #[ignore = "endurance run; see CONTRIBUTING.md"]
 fn endurance_jobs_survive_the_faults_of_50_seeds() {
