@@ -27,7 +27,7 @@ eventually() {
 # Succeeds if a jq filter, the first argument, is true for the output of the remaining ones.
 holds() { "${@:2}" | jq -e "$1"; }
 
-# Installs the package $1, which is `new` or `old`. Further arguments are options of apt-get.
+# Installs the package $1, which is `new`, `previous` or `old`. Further arguments are options of apt-get.
 install_package() { DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "${@:2}" "/share/$1.deb" >/dev/null; }
 
 # Fails unless the program and all three daemons report the release of the new package.
