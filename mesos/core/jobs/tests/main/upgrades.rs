@@ -141,6 +141,27 @@ fn schedule_follows_a_corrected_clock_and_repeats_no_time() {
 }
 
 #[test]
+fn run_is_repeated_after_a_wrong_clock_only_beyond_the_tolerated_skew() {
+    for (skew, repeats) in [(20, 0), (90, 1)] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply("command = 'finish'; kind = 'scheduled'; schedule.cron = '*/5 * * * *'");
+        while harness.launches().is_empty() {
+            harness.run(1);
+        }
+        let first_run = harness.now();
+        harness.run(10);
+        harness.fail_over(3600).run(10);
+        assert_eq!(harness.launches().len(), 2);
+
+        harness.cluster.now = first_run - Duration::from_secs(skew);
+        harness.fail_over(0).run(skew + 20);
+        assert_eq!(harness.launches().len(), 2 + repeats, "skew of {skew} s");
+        harness.run(300);
+        assert_eq!(harness.launches().len(), 3 + repeats, "skew of {skew} s");
+    }
+}
+
+#[test]
 fn log_has_no_key_of_this_release_once_no_job_uses_one() {
     let mut harness = running(&["a", "b"], 1);
     harness.apply("command = 'one'; priority = 1; restart.unreachable_delay = 1").run(30);
