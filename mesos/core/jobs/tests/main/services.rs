@@ -151,6 +151,8 @@ fn printed_file_applies_after_scaling_below_min_healthy() {
         let spec = mesos_jobs::Spec::parse(&file).expect(&file);
         assert!(spec.keep_count, "{file}");
         assert_eq!(spec.update, harness.status().spec.update);
+        harness.change(Change::apply(spec)).run(100);
+        assert_eq!(harness.commands(), "two");
     }
 }
 
