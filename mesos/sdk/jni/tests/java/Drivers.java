@@ -16,6 +16,7 @@ public class Drivers extends Recorder {
   static final ExecutorID ECHO = ExecutorID.newBuilder().setValue("echo").build();
 
   MesosSchedulerDriver driver;
+  final Set<Object> deliveredUuids = new HashSet<>();
 
   public static void main(String[] arguments) throws Exception {
     call(new Drivers(), arguments[0], arguments[1]);
@@ -34,6 +35,8 @@ public class Drivers extends Recorder {
 
   TaskStatus update(TaskState expected) throws Exception {
     TaskStatus status = next("statusUpdate", 1);
+    // An agent repeats an update until it receives the acknowledgement, which a master can lose when it fails.
+    while (status.hasUuid() && !deliveredUuids.add(status.getUuid())) status = next("statusUpdate", 1);
     if (status.getState() != expected) throw new AssertionError(status);
     return status;
   }
