@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from .cluster import names
-from .settings import SESSION_TIMEOUT, UNREACHABLE_AFTER
+from .settings import SESSION_TIMEOUT, UNREACHABLE_AFTER, ZOOKEEPERS
 from .testbed import Scenario, Testbed
 from .unit import State, Unit
 from .waiting import wait_until
@@ -101,6 +101,20 @@ def isolate(bed: Testbed, units: list[Unit], shortest: float, longest: float) ->
 def short_packet_loss(bed: Testbed) -> None:
     for _ in range(4):
         isolate(bed, bed.random.sample(bed.cluster.units, bed.random.randint(1, 4)), 1, 5)
+    restart_stalled_zookeeper(bed)
+
+
+def restart_stalled_zookeeper(bed: Testbed) -> None:
+    """ZooKeeper 3.8.0 can stop opening sessions after both followers rejoin their leader.
+
+    ZooKeeper's own client decides whether that happened, so that a restart hides no fault of the daemons.
+    """
+    command = f"/usr/share/zookeeper/bin/zkCli.sh -server {ZOOKEEPERS} ls /"
+    if any(bed.cluster.workstation.run(command, {}, 30).status == 0 for _ in range(3)):
+        return
+    bed.report.progress("ZooKeeper opens no session for its own client; restarting its servers")
+    for unit in bed.cluster.zookeepers:
+        unit.restart()
 
 
 def isolate_agent(bed: Testbed) -> None:
