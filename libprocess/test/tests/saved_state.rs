@@ -26,6 +26,14 @@ struct World {
     save_time: Duration,
     is_store_down: bool,
     unclean_exits: usize,
+    /// Actors that a shutdown timeout has terminated in `on_start`. They have no state to lose.
+    cut_off_starts: usize,
+}
+
+impl World {
+    fn failures(&self) -> usize {
+        self.unclean_exits + self.cut_off_starts
+    }
 }
 
 type Shared = Arc<Mutex<World>>;
@@ -36,6 +44,7 @@ impl Process for Connection {}
 
 struct Cart {
     key: u64,
+    has_started: bool,
     writes: BTreeSet<u64>,
     world: Shared,
     store: Pool<Connection>,
@@ -51,6 +60,7 @@ impl Process for Cart {
     async fn on_start(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
         self.store.ask(|_, _| ()).await?;
         self.writes = self.world.lock().saved.get(&self.key).cloned().unwrap_or_default();
+        self.has_started = true;
         Ok(())
     }
 
@@ -66,7 +76,9 @@ impl Process for Cart {
     }
 
     fn finalize(&mut self, _: &mut Context<Self>) {
-        self.world.lock().loaded.remove(&self.key);
+        let mut world = self.world.lock();
+        world.loaded.remove(&self.key);
+        world.cut_off_starts += usize::from(!self.has_started);
     }
 }
 
@@ -76,6 +88,7 @@ fn start(node: &Node, world: &Shared) -> (Keyed<u64, Cart>, impl Fn() + use<>) {
     let (shared, reported) = (Arc::clone(world), Arc::clone(world));
     let create = move |key: &u64| Cart {
         key: *key,
+        has_started: false,
         writes: BTreeSet::new(),
         world: Arc::clone(&shared),
         store: store.clone(),
@@ -118,7 +131,7 @@ fn no_write_is_lost_unreported(sim: &mut Simulation) {
         let pause = ms(100) * sim.random_range(0..3) as u32;
         sim.run_for(pause);
     }
-    let failed_before = world.lock().unclean_exits;
+    let failed_before = world.lock().failures();
     let is_clean = sim.wait(secs(3600), node.run(node.shutdown_gracefully(secs(1800)))).unwrap().unwrap();
     for reply in replies {
         assert_eq!(sim.wait(secs(1), reply), Some(Ok(Ok(()))));
@@ -127,13 +140,18 @@ fn no_write_is_lost_unreported(sim: &mut Simulation) {
     world.acknowledged.retain(|_, writes| !writes.is_empty());
     world.saved.retain(|_, writes| !writes.is_empty());
     assert_eq!(world.acknowledged, world.saved);
-    assert_eq!(is_clean, world.unclean_exits == failed_before);
-    assert!(has_faults || world.unclean_exits == 0, "a healthy store has lost a save");
+    assert_eq!(is_clean, world.failures() == failed_before);
+    assert!(has_faults || world.failures() == 0, "a healthy store has lost a save or a load");
 }
 
 #[test]
 fn keyed_actors_lose_no_write_unreported() {
     check(0..50, no_write_is_lost_unreported);
+}
+
+#[test]
+fn start_that_is_cut_off_behind_failing_saves_makes_the_shutdown_unclean() {
+    check(9744..9745, no_write_is_lost_unreported);
 }
 
 #[test]
