@@ -28,19 +28,31 @@ pub(super) enum Health {
 /// The paths of one volume.
 pub(super) struct Mounts {
     target: PathBuf,
-    staging: PathBuf,
+    /// Absent if the plugin does not stage volumes, even if an earlier version of it staged this one.
+    staging: Option<PathBuf>,
     record: PathBuf,
     lost_and_found: PathBuf,
 }
 
 impl Mounts {
-    pub(super) fn new(layout: &Layout, id: &str) -> Self {
-        let (record, lost_and_found) = (layout.mount_record(id), layout.lost_and_found(id));
-        Self { target: layout.target(id), staging: layout.staging(id), record, lost_and_found }
+    pub(super) fn new(layout: &Layout, id: &str, has_staging: bool) -> Self {
+        Self {
+            target: layout.target(id),
+            staging: has_staging.then(|| layout.staging(id)),
+            record: layout.mount_record(id),
+            lost_and_found: layout.lost_and_found(id),
+        }
     }
 
-    fn paths(&self) -> [(&'static str, &Path); 2] {
-        [("target", &self.target), ("staging", &self.staging)]
+    fn paths(&self) -> impl Iterator<Item = (&'static str, &Path)> {
+        let staging = self.staging.as_deref().map(|path| ("staging", path));
+        std::iter::once(("target", self.target.as_path())).chain(staging)
+    }
+
+    /// Returns whether the plugin stages volumes, but has not staged this one. The volume's record does not show
+    /// that, because it also passes through the steps that an earlier version of the plugin lacked.
+    pub(super) fn needs_staging(&self) -> bool {
+        self.staging.as_deref().is_some_and(|path| inspect(path) == Found::Missing)
     }
 
     /// Returns the names of the paths that were mounted, or `None` if that was never recorded.
@@ -49,7 +61,7 @@ impl Mounts {
     }
 
     fn problem(&self, recorded: &str) -> Option<String> {
-        self.paths().into_iter().find_map(|(name, path)| match inspect(path) {
+        self.paths().find_map(|(name, path)| match inspect(path) {
             Found::Broken(errno) => Some(format!("'{}' is not accessible: {errno}", path.display())),
             Found::Missing if name == "target" => Some(format!("'{}' does not exist", path.display())),
             Found::Missing | Found::Plain if recorded.contains(name) => {
@@ -78,7 +90,7 @@ impl Mounts {
         if let Some(problem) = self.problem(recorded.as_deref().unwrap_or_default()) {
             return Err(DiskError::NotMounted { problem });
         }
-        let mounted = self.paths().into_iter().filter(|(_, path)| inspect(path) == Found::Mounted);
+        let mounted = self.paths().filter(|(_, path)| inspect(path) == Found::Mounted);
         let now: String = mounted.flat_map(|(name, _)| [name, "\n"]).collect();
         if recorded.as_ref() == Some(&now) {
             return Ok(());

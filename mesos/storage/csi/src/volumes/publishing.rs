@@ -146,6 +146,7 @@ impl Volumes {
     ) -> Result<(), VolumesError> {
         self.reserve_attachment(id).await?;
         let was_started = volume.is_attached();
+        let needs_staging = was_started && self.with_mounts(id, |mounts| Ok(mounts.needs_staging())).await?;
         let mut is_lost = false;
         if volume.is_published() {
             match self.with_mounts(id, |mounts| Ok(mounts.health())).await? {
@@ -153,8 +154,12 @@ impl Volumes {
                     warn!(volume = id, reason, "volume is no longer mounted; publishing it again");
                     is_lost = true;
                 }
+                // The plugin would reject `NodePublishVolume`, and containers may be using the mount.
+                _ if needs_staging => {}
                 health => self.republish(id, volume, options, &health).await?,
             }
+        } else if needs_staging {
+            self.reach(id, volume, Goal::Unmounted, options).await?;
         }
         loop {
             for goal in Volume::goals_before_use(is_lost) {
@@ -263,7 +268,7 @@ impl Volumes {
         id: &str,
         work: impl FnOnce(Mounts) -> Result<T, DiskError> + Send + 'static,
     ) -> Result<T, VolumesError> {
-        let mounts = Mounts::new(&self.options.layout, id);
+        let mounts = Mounts::new(&self.options.layout, id, self.options.capabilities.stage_unstage_volume);
         self.on_disk(move || work(mounts)).await
     }
 

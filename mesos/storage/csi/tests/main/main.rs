@@ -2,6 +2,7 @@
 
 mod broken;
 mod foreign;
+mod plugin_upgrades;
 mod specification;
 mod volumes;
 mod world;

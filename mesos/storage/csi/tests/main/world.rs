@@ -35,12 +35,18 @@ struct State {
     /// The queued faults, each with the name of its call.
     faults: VecDeque<(&'static str, Fault)>,
     volumes: Vec<Volume>,
+    lacks_staging: bool,
 }
 
 impl Script {
     pub(crate) fn then(&self, call: &'static str, fault: Fault) -> &Self {
         self.0.lock().unwrap().faults.push_back((call, fault));
         self
+    }
+
+    /// Sets whether the plugin reports `STAGE_UNSTAGE_VOLUME`.
+    pub(crate) fn set_staging(&self, has_staging: bool) {
+        self.0.lock().unwrap().lacks_staging = !has_staging;
     }
 
     /// Returns and clears the recorded calls.
@@ -194,6 +200,9 @@ impl mesos_csi::service::Node for Script {
     ) -> Result<NodeGetCapabilitiesResponse, Status> {
         use node_service_capability::{Rpc, Type, rpc};
         self.intercept("NodeGetCapabilities").await?;
+        if self.0.lock().unwrap().lacks_staging {
+            return Ok(NodeGetCapabilitiesResponse::default());
+        }
         let stage = Rpc { r#type: rpc::Type::StageUnstageVolume.into() };
         let capabilities = vec![NodeServiceCapability { r#type: Some(Type::Rpc(stage)) }];
         Ok(NodeGetCapabilitiesResponse { capabilities })

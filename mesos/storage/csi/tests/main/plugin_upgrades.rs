@@ -1,0 +1,75 @@
+//! Tests of volumes whose plugin gains or loses `STAGE_UNSTAGE_VOLUME`.
+
+use std::fs;
+
+use libprocess_grpc::Code;
+use mesos_csi::Volumes;
+
+use crate::world::{Fault, World, fast_retries, mount, volumes};
+
+const FROM_SCRATCH: [&str; 4] =
+    ["NodeUnpublishVolume", "NodeUnstageVolume", "NodeStageVolume", "NodePublishVolume"];
+
+async fn start(world: &World, has_staging: bool, boot_id: &str) -> Volumes {
+    world.script.set_staging(has_staging);
+    let plugin = world.connect(fast_retries()).await;
+    let volumes = volumes(&world.node, &plugin, world.layout(), boot_id).await;
+    world.script.calls();
+    volumes
+}
+
+async fn create(volumes: &Volumes) -> String {
+    volumes.create("a", 100, &mount(), &Default::default()).await.unwrap().id
+}
+
+#[tokio::test]
+async fn volume_that_was_published_without_staging_is_staged_when_its_mount_is_lost() {
+    let world = World::new().await;
+    let old = start(&world, false, "boot").await;
+    let id = create(&old).await;
+    let target = old.publish(&id).await.unwrap();
+    old.stop();
+
+    let new = start(&world, true, "boot").await;
+    assert_eq!(new.publish(&id).await.unwrap(), target);
+    assert_eq!(world.script.calls(), [""; 0]);
+
+    fs::remove_dir(target).unwrap();
+    new.publish(&id).await.unwrap();
+    assert_eq!(world.script.calls(), FROM_SCRATCH);
+    world.end().await;
+}
+
+#[tokio::test]
+async fn failed_publication_starts_again_if_the_plugin_gains_staging() {
+    let world = World::new().await;
+    let old = start(&world, false, "boot").await;
+    let id = create(&old).await;
+    world.script.then("NodePublishVolume", Fault::Code(Code::Internal));
+    old.publish(&id).await.unwrap_err();
+    old.stop();
+
+    let new = start(&world, true, "boot").await;
+    new.publish(&id).await.unwrap();
+    assert_eq!(world.script.calls(), FROM_SCRATCH);
+    world.end().await;
+}
+
+#[tokio::test]
+async fn staging_mount_is_not_expected_from_a_plugin_that_no_longer_stages() {
+    let world = World::new().await;
+    let old = start(&world, true, "boot").await;
+    let id = create(&old).await;
+    // A link counts as a mount.
+    let staging = world.layout().staging(&id);
+    fs::create_dir_all(world.layout().stages()).unwrap();
+    std::os::unix::fs::symlink(world.directory.path(), &staging).unwrap();
+    old.publish(&id).await.unwrap();
+    old.stop();
+
+    fs::remove_file(staging).unwrap();
+    let new = start(&world, false, "later").await;
+    new.publish(&id).await.unwrap();
+    assert_eq!(world.script.calls(), ["NodePublishVolume"]);
+    world.end().await;
+}
