@@ -5,6 +5,7 @@ use std::fmt;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
+use libprocess_stout::error::chain;
 use tonic::Status;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Endpoint;
@@ -129,7 +130,7 @@ impl Channel {
     fn to(target: Target, tls: Option<Tls>) -> Result<Self, ChannelError> {
         let origin = target.origin();
         let endpoint = Endpoint::from_shared(origin.clone())
-            .map_err(|error| ChannelError::Target { target: origin, reason: error.to_string() })?;
+            .map_err(|error| ChannelError::Target { target: origin, reason: chain(&error) })?;
         let tls = tls.as_ref().map(Tls::connector).transpose().map_err(ChannelError::Tls)?;
         Ok(Self::over(target, endpoint, tls))
     }

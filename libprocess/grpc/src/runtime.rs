@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use libprocess::{Future, Node, Promise};
+use libprocess_stout::error::chain;
 use parking_lot::Mutex;
 use prost::Message;
 use tokio::sync::Notify;
@@ -304,7 +305,7 @@ impl fmt::Debug for Runtime {
 }
 
 fn closed(error: tonic::transport::Error) -> Status {
-    Status::unavailable(format!("the channel is closed: {error}"))
+    Status::unavailable(format!("the channel is closed: {}", chain(&error)))
 }
 
 fn path_of(path: &'static str) -> CallResult<PathAndQuery> {

@@ -11,6 +11,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use libprocess::Node;
+use libprocess_stout::error::chain;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::{ReceiverStream, TcpListenerStream};
@@ -319,7 +320,7 @@ where
         if let Err(error) =
             builder.transport.serve_with_incoming_shutdown(service, incoming, stop(stopped)).await
         {
-            warn!(%error, "gRPC server failed");
+            warn!(error = %chain(&error), "gRPC server failed");
         }
         drop(serving);
     });

@@ -7,6 +7,7 @@ use libprocess::http::{Request, Response};
 use mesos_api::media::{ContentType, JSON, PROTOBUF};
 use mesos_api::protobuf::{self, Value};
 use mesos_api::{Message, ext, v1};
+use stout::error::chain;
 
 /// A call of one of the APIs.
 pub trait ApiCall: Message {
@@ -83,7 +84,7 @@ pub fn decode_call<M: ApiCall>(request: &Request) -> Result<M, Response> {
             ContentType::Json => "JSON",
             ContentType::Protobuf => "protobuf",
         };
-        Response::bad_request(format!("Failed to parse the body as a call in {form}: {error}"))
+        Response::bad_request(format!("Failed to parse the body as a call in {form}: {}", chain(&error)))
     })?;
     check_type(&call, content_type, &request.body).map(|()| call)
 }
@@ -159,6 +160,13 @@ mod tests {
     fn missing_field_is_named() {
         let refused = decode_call::<Call>(&request(Some(JSON), r#"{"type":"KILL","kill":{}}"#)).unwrap_err();
         assert!(text(&refused).contains("kill.task_id"), "{}", text(&refused));
+    }
+
+    #[test]
+    fn malformed_protobuf_is_rejected_with_the_cause() {
+        // The framework's ID is a number instead of a message.
+        let refused = decode_call::<Call>(&request(Some(PROTOBUF), "\x08\x01")).unwrap_err();
+        assert!(text(&refused).contains("invalid wire type"), "{}", text(&refused));
     }
 
     #[test]

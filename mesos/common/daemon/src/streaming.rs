@@ -10,6 +10,7 @@ use bytes::Bytes;
 use libprocess::http::{BodyReader, Request, Response, accepts_in};
 use mesos_api::media::{ContentType, JSON, PROTOBUF, RECORDIO};
 use mesos_api::{Message, recordio};
+use stout::error::chain;
 
 use crate::media::{ApiCall, check_type};
 
@@ -158,7 +159,8 @@ fn response_form(request: &Request) -> Result<Form, Response> {
 
 fn decode<M: Message>(content_type: ContentType, message: &[u8]) -> Result<M, Response> {
     content_type.decode(message).map_err(|error| {
-        Response::bad_request(format!("Failed to parse the body as a call in {content_type}: {error}"))
+        let cause = chain(&error);
+        Response::bad_request(format!("Failed to parse the body as a call in {content_type}: {cause}"))
     })
 }
 

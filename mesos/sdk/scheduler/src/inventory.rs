@@ -10,6 +10,7 @@ use mesos_api::ContentType;
 use mesos_api::ext::v1::AgentDirectory;
 use mesos_api::v1::master::response::GetState;
 use mesos_coordination::{LEADER_HEADER, MasterAddress};
+use stout::error::chain;
 
 use crate::Config;
 use crate::subscription::{addresses, authorization, describe, leader, origin, resolved};
@@ -73,7 +74,7 @@ pub fn directory(node: &Node, config: &Config) -> Future<Result<AgentDirectory, 
 }
 
 fn decode<M: mesos_api::Message>(body: Result<Bytes, Error>) -> Result<M, Error> {
-    ContentType::Protobuf.decode(&body?).map_err(|error| Error::Refused(error.to_string()))
+    ContentType::Protobuf.decode(&body?).map_err(|error| Error::Refused(chain(&error)))
 }
 
 fn fetch(node: &Node, config: &Config, target: String) -> Future<Result<Bytes, Error>> {
