@@ -412,6 +412,20 @@ impl History {
         self.world.effects.clear();
     }
 
+    /// Returns a task's terminal updates, except for a loss that its reconnected agent has disproved.
+    fn terminal_updates(&self, connection: ConnectionId, task: &str) -> Vec<(TaskState, Option<Reason>)> {
+        let mut ends = Vec::new();
+        let updates = self.sent.iter().filter(|(to, name, ..)| *to == connection && name == task);
+        for &(_, _, state, reason) in updates {
+            if state.is_terminal() {
+                ends.push((state, reason));
+            } else if reason == Some(Reason::AgentReregistered) {
+                ends.pop_if(|end| *end == (TaskState::TaskLost, Some(Reason::AgentDisconnected)));
+            }
+        }
+        ends
+    }
+
     /// Asserts that every task of a partition-aware framework that never disconnected is either live or has
     /// terminated exactly once.
     fn check_terminal_updates(&self) {
@@ -424,12 +438,7 @@ impl History {
             if self.interrupted.contains(id) || !framework.capabilities.partition_aware {
                 continue;
             }
-            let mut ends: Vec<_> = self
-                .sent
-                .iter()
-                .filter(|(to, name, state, _)| to == connection && name == task && state.is_terminal())
-                .map(|(_, _, state, reason)| (*state, *reason))
-                .collect();
+            let mut ends = self.terminal_updates(*connection, task);
             // As in Mesos, the current states of a reregistering agent's tasks are sent again, including a
             // terminal state that was sent but not acknowledged.
             ends.dedup_by(|(again, reason), (end, _)| {
@@ -489,6 +498,25 @@ fn agent_that_registers_after_another_is_gone_can_be_drained() {
         Register,
         Drain { agent: 0, gone: true },
     ]);
+}
+
+/// Launches a task without checkpointing, and applies events while its agent's reregistration is pending.
+fn check_during_reregistration(events: &[Event]) {
+    use Event::*;
+    let start = [
+        Register,
+        Subscribe { aware: true, checkpoint: false },
+        Offer(0),
+        Launch { framework: 0, tasks: 1, executor: false, wrong: false },
+        Authorizer { waits: true, allows: true },
+        AgentReregisters(0),
+    ];
+    check_history([&start, events].concat());
+}
+
+#[test]
+fn task_that_is_lost_during_a_reregistration_is_reported_as_live_again() {
+    check_during_reregistration(&[Event::AgentDisconnects(0)]);
 }
 
 proptest! {
