@@ -519,6 +519,14 @@ fn task_that_is_lost_during_a_reregistration_is_reported_as_live_again() {
     check_during_reregistration(&[Event::AgentDisconnects(0)]);
 }
 
+#[test]
+fn task_that_finishes_during_a_reregistration_stays_finished() {
+    use Event::*;
+    let finish = Update { task: 0, state: 2 };
+    check_during_reregistration(&[finish.clone(), AgentDisconnects(0)]);
+    check_during_reregistration(&[finish, Acknowledge(0), AgentDisconnects(0)]);
+}
+
 proptest! {
     #[test]
     fn accounting_holds_and_every_task_terminates_once(events in prop::collection::vec(event(), 1..120)) {
