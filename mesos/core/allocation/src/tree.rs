@@ -391,6 +391,15 @@ impl Tree {
         self.nodes.get(key).map(|node| self.sort_key(node).rank(&self.total)).unwrap_or_default()
     }
 
+    /// Returns the ranks that a node and its ancestors had when the latest walk started, root first.
+    pub(crate) fn ranks_in_latest_walk(&self, leaf: NodeKey) -> Vec<Rank> {
+        let chain = std::iter::successors(self.nodes.get(leaf), |node| self.nodes.get(node.parent?));
+        let sort_keys = chain.filter_map(|node| node.sort_key.as_ref());
+        let mut ranks: Vec<_> = sort_keys.map(|sort_key| sort_key.rank(&self.total)).collect();
+        ranks.reverse();
+        ranks
+    }
+
     /// Returns the ranks of a node and its ancestors, root first.
     fn ranks(&self, leaf: NodeKey) -> Vec<Rank> {
         let chain = std::iter::successors(self.nodes.get(leaf), |node| self.nodes.get(node.parent?));

@@ -111,7 +111,14 @@ impl Run<'_> {
         match scope {
             // All roles have been visited.
             Scope::All => Scope::Some(Vec::new()),
-            some => some,
+            Scope::Some(mut remaining) => {
+                // An agent's order of roles is fixed, although its offers raise the shares of their ancestors.
+                let roles = &self.core.roles;
+                remaining.sort_by_cached_key(|role| {
+                    roles.get(*role).map(|role| roles.tree.ranks_in_latest_walk(role.leaf))
+                });
+                Scope::Some(remaining)
+            }
         }
     }
 

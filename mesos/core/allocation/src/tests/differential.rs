@@ -397,6 +397,22 @@ impl Both {
     }
 }
 
+#[test]
+fn offer_to_a_nested_role_does_not_reorder_the_roles_for_the_agents_reservations() {
+    let mut both = Both::new(true);
+    for step in [
+        Step::AddAgent(2, 6, Some(0), false),
+        Step::AddAgent(1, 5, None, false),
+        Step::AddFramework(3, vec![2, 5], vec![Type::GpuResources]),
+        Step::DeclineRepeatedly(1, 2),
+        Step::AddFramework(2, vec![0, 2], vec![Type::SharedResources]),
+        Step::DeclineRepeatedly(2, 2),
+        Step::AddFramework(0, vec![1], vec![Type::RevocableResources]),
+    ] {
+        both.take(step);
+    }
+}
+
 proptest! {
     /// Despite its caching, the allocator makes the same offers as one that recomputes everything.
     #[test]
