@@ -113,18 +113,12 @@ impl Cluster {
             // Terminal updates are forwarded even for unknown tasks.
             let alive =
                 report.tasks.iter().filter(|it| it.framework_id() == framework && it.holds_resources());
-            let mut tasks = Vec::new();
-            for task in alive {
-                let completed = entry.completed_tasks.get(task.id()).filter(|it| it.agent_id() == id);
-                match completed.map(|it| it.state()) {
-                    Some(TaskState::TaskLost) => {
-                        entry.completed_tasks.remove(task.id());
-                    }
-                    // The task terminated while the report waited for the authorizer or the registrar.
-                    Some(_) => continue,
-                    None => {}
+            let tasks: Vec<_> = alive.cloned().collect();
+            for task in &tasks {
+                let lost = entry.completed_tasks.get(task.id());
+                if lost.is_some_and(|it| it.agent_id() == id && it.state() == TaskState::TaskLost) {
+                    entry.completed_tasks.remove(task.id());
                 }
-                tasks.push(task.clone());
             }
             let executors = report.executors.iter().filter(|it| it.framework_id.as_ref() == Some(framework));
             let before = self.used_on(id, framework);

@@ -7,6 +7,7 @@ use mesos_api::v1::{AgentId, AgentInfo};
 use mesos_registry::Operation;
 use mesos_resources::Resources;
 
+use crate::agents::agent::Agent;
 use crate::agents::registration::Rejection;
 use crate::agents::report::AgentReport;
 use crate::agents::transition::Transition;
@@ -25,6 +26,8 @@ pub(crate) struct Reregistration {
     pub(crate) peer: AgentPeer,
     pub(crate) principal: Option<String>,
     pub(crate) report: Box<AgentReport>,
+    /// Whether the agent counted as connected when its report arrived.
+    was_connected: bool,
 }
 
 impl Cluster {
@@ -69,7 +72,8 @@ impl Cluster {
         });
         self.transitions.insert(id.clone(), Transition::Reregistering);
         let subject = Subject::maybe_named(principal.clone());
-        let registration = Reregistration { id, peer, principal, report };
+        let was_connected = self.agent(&id).is_some_and(Agent::is_connected);
+        let registration = Reregistration { id, peer, principal, report, was_connected };
         let auth_requests = vec![(Action::RegisterAgent, Object::any())];
         self.authorize(subject, auth_requests, PendingAuthorization::Reregister(registration), cx);
     }
@@ -80,7 +84,7 @@ impl Cluster {
         allowed: bool,
         cx: &mut Step<'_>,
     ) {
-        let Reregistration { id, peer, principal, report } = &registration;
+        let Reregistration { id, peer, principal, report, .. } = &registration;
         if self.is_superseded(id, peer, cx) {
             return;
         }
@@ -137,6 +141,12 @@ impl Cluster {
     ) {
         let id = registration.id.clone();
         if self.is_superseded(&id, &registration.peer, cx) {
+            return;
+        }
+        // The report may list tasks that finished before the link broke. The agent will send a new one.
+        if registration.was_connected && self.agent(&id).is_some_and(|agent| !agent.is_connected()) {
+            cx.info(format!("ignoring re-registration of agent {id}: the agent has since disconnected"));
+            self.end_transition(&id, Transition::Reregistering);
             return;
         }
         if let Err(error) = result.and_then(|()| self.claims.raise(&id, &registration.report.claim)) {

@@ -515,7 +515,7 @@ fn check_during_reregistration(events: &[Event]) {
 }
 
 #[test]
-fn task_that_is_lost_during_a_reregistration_is_reported_as_live_again() {
+fn task_that_is_lost_during_a_reregistration_terminates_once() {
     check_during_reregistration(&[Event::AgentDisconnects(0)]);
 }
 

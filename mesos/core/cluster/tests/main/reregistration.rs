@@ -443,3 +443,30 @@ fn agent_is_disconnected_when_another_takes_its_address() {
     assert!(!world.cluster.state().agent(&"other".into()).unwrap().is_connected());
     world.check();
 }
+
+#[test]
+fn report_from_before_a_disconnection_does_not_revive_a_finished_task() {
+    let mut world = World::with(|options| options.max_completed_tasks_per_framework = 0);
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    world.launch(connection, &id, &["short", "long"]);
+    world.update(link, &id, &agent, "long", TaskState::TaskRunning);
+    let outdated = world.reregistration_of(&agent);
+    world.authorizer = Authorizer::Waiting;
+    world.reregister(peer(link), outdated);
+
+    let uuid = world.update(link, &id, &agent, "short", TaskState::TaskFinished);
+    world.acknowledge(connection, &id, &agent, "short", &uuid);
+    let current = world.reregistration_of(&agent);
+    world.input(Input::AgentDisconnected(link));
+    world.flush_authorizer(true);
+    assert!(!world.cluster.state().agent(&agent).unwrap().is_connected());
+
+    world.reregister(peer(link), current);
+    world.flush_authorizer(true);
+    assert_eq!(world.states(connection, "short"), [TaskState::TaskFinished]);
+    let expected = [TaskState::TaskRunning, TaskState::TaskLost, TaskState::TaskRunning];
+    assert_eq!(world.states(connection, "long"), expected);
+    world.check();
+    check_allocated(&world.cluster, &world.allocator);
+}
