@@ -32,9 +32,9 @@ FIRST_COMMAND = Step("first-command", ".ci/readme first-command", Kind.BUILD, TO
 GATE = [
     # The steps that mostly wait come first, while the idle steps still have work.
     Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
-    Step("stack", ".ci/stack", needs=(*BUILT, "stack-images"), timeout_minutes=20),
-    Step("stack-network", ".ci/stack-network", needs=BUILT, timeout_minutes=10),
-    Step("survival-restarts", ".ci/survival --only restarts", needs=BUILT, timeout_minutes=30),
+    Step("survival-restarts", ".ci/survival --only restarts", Kind.ISOLATED, BUILT, timeout_minutes=30),
+    Step("stack", ".ci/stack", Kind.ISOLATED, (*BUILT, "stack-images"), timeout_minutes=20),
+    Step("stack-network", ".ci/stack-network", Kind.ISOLATED, BUILT, timeout_minutes=10),
     Step("spark", ".ci/jvm spark", needs=(*BUILT, "install-spark"), timeout_minutes=20),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
     Step("runner", f"{UNIT_TESTS} .ci/runner", timeout_minutes=5),

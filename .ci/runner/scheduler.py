@@ -14,16 +14,21 @@ from .step import Kind, Result, Status, Step
 POLL_SECONDS = 0.05
 # The second step fills the serial phases of the first. Each one takes about 1.5% of a busy machine.
 IDLE_STEPS_MAX = 2
+# These steps have deadlines, so each one gets a core.
+ISOLATED_STEPS_MAX = 2
 
 
 def may_start(kind: Kind, running: Sequence[Kind]) -> bool:
+    foreground = set(running) - {Kind.IDLE}
     match kind:
         case Kind.INSTALL:
-            return Kind.EXCLUSIVE not in running
+            return foreground <= {Kind.INSTALL, Kind.BUILD}
         case Kind.BUILD:
-            return Kind.EXCLUSIVE not in running and Kind.BUILD not in running
+            return foreground <= {Kind.INSTALL}
         case Kind.EXCLUSIVE:
-            return all(other is Kind.IDLE for other in running)
+            return not foreground
+        case Kind.ISOLATED:
+            return foreground <= {Kind.ISOLATED} and running.count(Kind.ISOLATED) < ISOLATED_STEPS_MAX
         case Kind.IDLE:
             return running.count(Kind.IDLE) < IDLE_STEPS_MAX
 
