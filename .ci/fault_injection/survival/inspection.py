@@ -76,9 +76,15 @@ class Subject:
         self._earlier_lines = 0
         # The first reading after the event, from which the task must advance.
         self._baseline: Reading | None = None
+        # The promises share this reading until one of them has to wait.
+        self._latest: Reading | None = None
 
     def is_lost(self) -> bool:
-        return self._pid is not None and self._pid not in self._processes()
+        if self._pid is None:
+            return False
+        with suppress(OSError):
+            return f"survivor\0{self.kind.name}\0" not in Path(f"/proc/{self._pid}/cmdline").read_text()
+        return True
 
     def expect_replacement(self) -> None:
         self._pid = None
@@ -88,6 +94,7 @@ class Subject:
     def inspect(self, seconds: float) -> str | None:
         """Waits until each promise holds, and returns the first that does not, with the cause."""
         self._baseline = None
+        self._latest = None
         deadline = time.monotonic() + seconds
         for promise in [*promises(self.kind.name), Promise.PROCESS]:
             while problem := self._problem(promise):
@@ -96,6 +103,7 @@ class Subject:
                 if time.monotonic() > deadline:
                     return f"{promise.value}: {problem}"
                 time.sleep(1)
+                self._latest = None
         return None
 
     def _problem(self, promise: Promise) -> str | None:
@@ -129,6 +137,10 @@ class Subject:
         return result.stdout
 
     def _read(self) -> Reading:
+        self._latest = self._latest or self._request_reading()
+        return self._latest
+
+    def _request_reading(self) -> Reading:
         text = self._run(
             f"curl --fail -sS --max-time 3 http://{self._cluster.agent.name}:{self.kind.port}/state"
         )
