@@ -10,7 +10,7 @@ use mesos_testing::free_port;
 
 use crate::harness::{
     Cluster, Daemon, Framework, Scratch, command_task, descriptors, framework_info, get_json, interpreter,
-    request, until,
+    post_json, request, until,
 };
 
 /// Returns one module's entry for `--modules`.
@@ -210,6 +210,24 @@ fn agent_applies_the_failure_policy_when_a_module_is_killed_under_load() {
             "{last}"
         );
         assert!(cluster.agent_daemon(0).is_running());
+    }
+}
+
+/// The default executor retries after this status, and fails its tasks after any other.
+#[test]
+fn calls_on_a_container_get_503_during_an_outage_of_the_authorizer() {
+    let mut cluster = Cluster::separate(0, &[], &[]);
+    let Some(command) = single_run_module(&cluster.scratch) else { return };
+    let parameters = [("command", &*command), ("deadline", "300ms")];
+    cluster.add_agent(&["--authorizer=example", &flag(&[listed("example", &parameters)])]);
+    cluster.until_agents(1);
+    kill_module(&cluster.scratch);
+    let id = json!({ "value": "task", "parent": { "value": "executor" } });
+    for name in ["wait_nested_container", "kill_nested_container", "remove_nested_container"] {
+        let call = json!({ "type": name.to_uppercase(), name: { "container_id": id } });
+        let response = post_json(cluster.agent(0), "/api/v1", &call);
+        assert_eq!(response.status, 503, "{name}: {}", response.text());
+        assert!(response.text().contains("module 'example'"), "{name}: {}", response.text());
     }
 }
 

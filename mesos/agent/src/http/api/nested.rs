@@ -64,19 +64,20 @@ fn object(incoming: &Incoming, id: &ContainerId) -> Object {
     }
 }
 
+/// Authorizes a call on a container that has been launched.
+///
+/// A failure of the authorizer gives 503, which executors retry. With any other status, the default executor
+/// would fail the task that it waits for.
 pub(super) async fn authorize(
     incoming: &Incoming,
     action: Action,
     id: &ContainerId,
 ) -> Result<(), ErrorResponse> {
-    authorize_object(incoming, action, object(incoming, id)).await
-}
-
-async fn authorize_object(incoming: &Incoming, action: Action, object: Object) -> Result<(), ErrorResponse> {
-    if common::is_authorized(&incoming.view, &incoming.request, action, object).await? {
-        Ok(())
-    } else {
-        Err(Response::forbidden(""))
+    let subject = common::subject(&incoming.request);
+    match incoming.view.setup.authorizer.authorize(&subject, action, object(incoming, id)).await {
+        Ok(true) => Ok(()),
+        Ok(false) => Err(Response::forbidden("")),
+        Err(error) => Err(Response::service_unavailable(format!("failed to authorize the request: {error}"))),
     }
 }
 
@@ -96,7 +97,11 @@ pub(super) async fn authorize_launch(
     if let Some(container) = container {
         object = object.with_container_info(container.clone());
     }
-    authorize_object(incoming, action, object).await
+    if common::is_authorized(&incoming.view, &incoming.request, action, object).await? {
+        Ok(())
+    } else {
+        Err(Response::forbidden(""))
+    }
 }
 
 /// Returns a repeatable test of an operator's permission for a stream, if the ACLs can change.
