@@ -52,7 +52,7 @@ use mesos_api::v1::{CheckInfo, CheckStatusInfo, CommandInfo, HealthCheck};
 pub use outcome::Health;
 use outcome::{CheckState, HealthState};
 use probe::Probe;
-pub use probe::{HttpRequest, Outcome, within};
+pub use probe::{HttpRequest, Outcome, with_timeout, within};
 use schedule::Schedule;
 use tokio::sync::watch;
 

@@ -149,14 +149,24 @@ const TIMEOUT_STEP: Duration = Duration::from_millis(250);
 ///
 /// As cancel safe as `probe`, which is dropped on timeout.
 pub async fn within(timeout: Option<Duration>, probe: impl Future<Output = Outcome>) -> Outcome {
-    let Some(mut left) = timeout else { return probe.await };
-    let mut probe = std::pin::pin!(probe);
+    with_timeout(timeout, probe).await.unwrap_or(Outcome::TimedOut)
+}
+
+/// Runs one part of a probe with an optional timeout, and returns `None` if it expires. Time during which the
+/// process is frozen does not count.
+///
+/// # Cancel safety
+///
+/// As cancel safe as `part`, which is dropped on timeout.
+pub async fn with_timeout<T>(timeout: Option<Duration>, part: impl Future<Output = T>) -> Option<T> {
+    let Some(mut left) = timeout else { return Some(part.await) };
+    let mut part = std::pin::pin!(part);
     loop {
         let step = left.min(TIMEOUT_STEP);
         left -= step;
-        match tokio::time::timeout(step, &mut probe).await {
-            Ok(outcome) => return outcome,
-            Err(_) if left.is_zero() => return Outcome::TimedOut,
+        match tokio::time::timeout(step, &mut part).await {
+            Ok(output) => return Some(output),
+            Err(_) if left.is_zero() => return None,
             Err(_) => {}
         }
     }

@@ -2,19 +2,18 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use mesos_api::v1::environment::variable;
 use mesos_api::v1::{CommandInfo, ContainerId};
-use mesos_checks::{CommandRunner, Outcome, within};
+use mesos_checks::{CommandRunner, Outcome, with_timeout, within};
 use uuid::Uuid;
 
 use crate::CallError;
 use crate::command::Streams;
-use crate::nested::Containers;
+use crate::nested::{Containers, Session};
 use crate::os::{Child, Signal};
 use crate::stderr::log_line;
 use crate::tasks;
@@ -81,11 +80,16 @@ impl Nested {
         self.launched.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// The launch and the command each get the whole timeout, because a launch may wait for slow modules.
     async fn run_session(&self, command: &CommandInfo, timeout: Option<Duration>) -> Outcome {
         let parent = Some(Box::new(self.parent.clone()));
         let id = ContainerId { value: format!("check-{}", Uuid::new_v4()), parent };
-        let is_launched = AtomicBool::new(false);
-        let outcome = self.probe(&id, command, timeout, &is_launched).await;
+        let launch = self.launch(&id, command, timeout).await;
+        let is_launched = launch.is_ok();
+        let outcome = match launch {
+            Ok(session) => self.finish(&id, session, timeout).await,
+            Err(outcome) => outcome,
+        };
         if matches!(outcome, Outcome::TimedOut | Outcome::Interrupted) {
             // The session terminates once its client disconnects, and only a terminated container can be removed.
             let _ = self.containers.wait(id.clone()).await;
@@ -94,7 +98,7 @@ impl Nested {
         let _ = self.containers.remove(id).await;
 
         let mut launched = self.launched();
-        match (is_launched.into_inner(), launched.contains(command)) {
+        match (is_launched, launched.contains(command)) {
             (true, false) => launched.push(command.clone()),
             // The fault is in the agent or one of its modules, and says nothing about the task.
             (false, true) if outcome != Outcome::Interrupted => {
@@ -107,24 +111,29 @@ impl Nested {
         outcome
     }
 
-    async fn probe(
+    async fn launch(
         &self,
         id: &ContainerId,
         command: &CommandInfo,
         timeout: Option<Duration>,
-        is_launched: &AtomicBool,
-    ) -> Outcome {
+    ) -> Result<Session, Outcome> {
         let command = with_variables_of(command, &self.task);
-        let on_launch = || is_launched.store(true, Ordering::Relaxed);
-        let session = self.containers.session(id.clone(), command, on_launch);
-        match tokio::time::timeout(timeout.unwrap_or(Duration::MAX), session).await {
-            Ok(Ok(())) => {}
+        match with_timeout(timeout, self.containers.launch_session(id.clone(), command)).await {
+            Some(Ok(session)) => Ok(session),
             // The agent is unavailable, which is not a failure of the task.
-            Ok(Err(CallError::Unreachable { .. } | CallError::Refused { code: 503, .. })) => {
-                return Outcome::Interrupted;
+            Some(Err(CallError::Unreachable { .. } | CallError::Refused { code: 503, .. })) => {
+                Err(Outcome::Interrupted)
             }
-            Ok(Err(CallError::Refused { text, .. })) => return Outcome::Failed(text),
-            Err(_) => return Outcome::TimedOut,
+            Some(Err(CallError::Refused { text, .. })) => Err(Outcome::Failed(text)),
+            None => Err(Outcome::TimedOut),
+        }
+    }
+
+    async fn finish(&self, id: &ContainerId, session: Session, timeout: Option<Duration>) -> Outcome {
+        match with_timeout(timeout, session.finish()).await {
+            Some(Ok(())) => {}
+            Some(Err(_)) => return Outcome::Interrupted,
+            None => return Outcome::TimedOut,
         }
         // The command has exited. The timeout does not apply to the cleanup of its container, which may call modules.
         match self.containers.wait(id.clone()).await {

@@ -24,6 +24,21 @@ const RESPONSE_SIZE_MAX: usize = 4 << 20;
 /// The termination of a nested container.
 pub(crate) type Termination = response::WaitNestedContainer;
 
+/// A running container, which terminates when this is dropped.
+pub(crate) struct Session {
+    output: ClientResponse,
+}
+
+impl Session {
+    /// Waits for the command to exit. Discards its output, which is also written to the container's sandbox.
+    pub(crate) async fn finish(mut self) -> Result<(), CallError> {
+        while let Some(chunk) = self.output.chunk().await {
+            chunk.map_err(unreachable)?;
+        }
+        Ok(())
+    }
+}
+
 /// A client for the agent's container calls, used by an executor inside a container.
 #[derive(Clone)]
 pub(crate) struct Containers {
@@ -47,33 +62,26 @@ impl Containers {
         self.call_with_retry(&call).await.map(drop).map_err(|(_, text)| text)
     }
 
-    /// Runs a command in a container that lives only as long as this call. Completes when the container
-    /// terminates, and calls `on_launch` when it has been launched.
+    /// Launches a command in a container that lives only as long as the returned session.
     ///
     /// # Cancel safety
     ///
     /// Dropping the future terminates the container.
-    pub(crate) async fn session(
+    pub(crate) async fn launch_session(
         &self,
         container_id: ContainerId,
         command: CommandInfo,
-        on_launch: impl FnOnce(),
-    ) -> Result<(), CallError> {
+    ) -> Result<Session, CallError> {
         let launch =
             call::LaunchNestedContainerSession { container_id, command: Some(command), container: None };
         let call = Call::launch_nested_container_session(launch);
         let endpoint = self.endpoint.clone().with_header(ACCEPT, RECORDIO);
         let endpoint = endpoint.with_header("message-accept", self.endpoint.content_type().name());
-        let mut response = endpoint.post(&call).await.map_err(unreachable)?;
+        let response = endpoint.post(&call).await.map_err(unreachable)?;
         if response.status != 200 {
             return Err(refused(response).await);
         }
-        on_launch();
-        // Discard the output, which is also written to the container's sandbox.
-        while let Some(chunk) = response.chunk().await {
-            chunk.map_err(unreachable)?;
-        }
-        Ok(())
+        Ok(Session { output: response })
     }
 
     /// Waits for a container to terminate. Returns `None` if the agent does not know the container. Retries

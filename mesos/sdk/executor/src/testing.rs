@@ -23,6 +23,9 @@ use crate::{Executor, Options, RunError, run};
 /// Timeout for any step of a test.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
+/// The duration of a launch that waits for a slow module.
+pub(crate) const SLOW_LAUNCH: Duration = Duration::from_millis(3500);
+
 struct FakeAgentProcess {
     calls: mpsc::UnboundedSender<Call>,
     stream: Option<(Writer, ContentType)>,
@@ -92,7 +95,8 @@ impl FakeAgentProcess {
     }
 
     /// Starts a session. It exits immediately if its command is a number, and otherwise when its connection
-    /// closes. The output of `slow-cleanup` ends at once, but its container only when a test ends it.
+    /// closes. The output of `slow-cleanup` ends at once, but its container only when a test ends it. The launch
+    /// of `slow-launch` takes [`SLOW_LAUNCH`].
     fn session(
         &mut self,
         cx: &mut Context<Self>,
@@ -115,8 +119,13 @@ impl FakeAgentProcess {
         let is_running = exit_status.is_none() && command != "slow-cleanup";
         let session = is_running.then_some(writer);
         let (signals, waiting) = (Vec::new(), Vec::new());
+        let delay = if command == "slow-launch" { SLOW_LAUNCH } else { Duration::ZERO };
         self.nested.push(Nested { id, command, signals, exit_status, waiting, session, removed: false });
-        Response::stream("application/recordio", reader).into()
+        let launched = cx.node().clock().sleep(delay);
+        Reply::later(async move {
+            let _ = launched.await;
+            Response::stream("application/recordio", reader)
+        })
     }
 
     /// Handles an operator call. A container's command selects its behavior: a number exits immediately with

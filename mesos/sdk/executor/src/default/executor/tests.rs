@@ -3,7 +3,7 @@ use mesos_api::v1::framework_info::capability;
 use mesos_task_options::{Group, Member};
 
 use super::*;
-use crate::testing::{Fixture, ended, health_check, task};
+use crate::testing::{Fixture, SLOW_LAUNCH, ended, health_check, task};
 
 const STATES: (TaskState, TaskState, TaskState) =
     (TaskState::TaskFinished, TaskState::TaskFailed, TaskState::TaskKilled);
@@ -197,6 +197,23 @@ async fn slow_cleanup_of_a_check_is_no_timeout() {
     }
     tokio::time::sleep(Duration::from_millis(3500)).await;
     f.agent.end("slow-cleanup", 0).await;
+    let status = f.expect_all(&[("t", TaskState::TaskRunning)]).await.remove(0);
+    assert_eq!(status.healthy, Some(true), "{}", status.message());
+}
+
+#[tokio::test]
+async fn slow_launch_of_a_check_leaves_the_whole_timeout_to_its_command() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    let timeout = SLOW_LAUNCH.mul_f64(1.8);
+    let check =
+        HealthCheck { timeout_seconds: Some(timeout.as_secs_f64()), ..health_check("slow-launch", 1) };
+    f.agent.launch_group(vec![TaskInfo { health_check: Some(check), ..task("t", "task") }]).await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    while f.agent.nested("slow-launch").await.is_empty() {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+    tokio::time::sleep(SLOW_LAUNCH * 2).await;
+    f.agent.end("slow-launch", 0).await;
     let status = f.expect_all(&[("t", TaskState::TaskRunning)]).await.remove(0);
     assert_eq!(status.healthy, Some(true), "{}", status.message());
 }
