@@ -39,14 +39,21 @@ impl Setup {
     }
 }
 
-/// Sets an environment variable, overriding any variable of the same name in the command.
+/// Returns whether a command task's own variable takes precedence over a hook's, as it does in a task group.
+fn takes_precedence(config: &ContainerConfig, own: &Variable) -> bool {
+    // The command executor sets a task's plain variables again, but cannot resolve its secrets.
+    let is_set_by_agent =
+        own.r#type() == variable::Type::Secret || ProcessOptions::of(&config.command).is_some();
+    config.image_is_for_task && is_set_by_agent
+}
+
+/// Sets an environment variable, overriding an executor's variable of the same name.
 fn set(config: &mut ContainerConfig, variable: Variable) {
-    let is_oci_task = config.image_is_for_task && ProcessOptions::of(&config.command).is_some();
-    let own = &mut config.command.environment.get_or_insert_default().variables;
-    // The task's own variable wins, as it does in a task group.
-    if is_oci_task && own.iter().any(|own| own.name == variable.name) {
+    let mut own = config.command.environment.iter().flat_map(|environment| &environment.variables);
+    if own.any(|own| own.name == variable.name && takes_precedence(config, own)) {
         return;
     }
+    let own = &mut config.command.environment.get_or_insert_default().variables;
     config.hook_variables.insert(variable.name.clone());
     own.retain(|own| own.name != variable.name);
     match variable.r#type() {
@@ -72,5 +79,18 @@ mod tests {
         let own = config.command.environment.unwrap().variables;
         assert_eq!(own.iter().map(|variable| variable.name.as_str()).collect::<Vec<_>>(), ["B"]);
         assert_eq!(config.environment["A"], "hook");
+    }
+
+    #[test]
+    fn secret_of_a_command_task_overrides_the_hook_variable() {
+        let hook = Variable { name: "A".to_owned(), value: Some("hook".to_owned()), ..Variable::default() };
+        let mut secret = Variable { name: "A".to_owned(), ..Variable::default() };
+        secret.set_type(variable::Type::Secret);
+        let mut config = ContainerConfig::new(Default::default(), "/sandbox");
+        config.image_is_for_task = true;
+        config.command.environment.get_or_insert_default().variables = vec![secret.clone()];
+        set(&mut config, hook);
+        assert_eq!(config.command.environment.unwrap().variables, [secret]);
+        assert!(config.environment.is_empty());
     }
 }
