@@ -22,6 +22,7 @@ use crate::room::Room;
 use crate::shortage::Misfit;
 use crate::spec::Spec;
 use crate::step::Step;
+use crate::subscription::Subscription;
 use crate::task::{Phase, StoredTask, Task, TaskName};
 pub(crate) use search::Target;
 use search::{Search, Urgency};
@@ -40,6 +41,7 @@ const MISSING_FEATURES_INTERVAL: Duration = Duration::from_secs(5);
 pub(crate) struct Placement<'a> {
     pub(crate) offers: &'a mut Offers,
     pub(crate) inventory: &'a Inventory,
+    pub(crate) subscription: &'a Subscription,
     /// The serial number of the latest task.
     pub(crate) launches: &'a mut u64,
     pub(crate) principal: Option<&'a str>,

@@ -108,6 +108,7 @@ impl Scheduler {
         let mut placement = Placement {
             offers,
             inventory: &self.inventory,
+            subscription: &self.subscription,
             launches: &mut self.state.identity.launches,
             principal: self.framework.principal.as_deref(),
             framework_id: self.state.identity.framework_id.as_deref(),

@@ -61,7 +61,9 @@ impl Job {
         if !self.is_service() || !step.is_subscribed || step.is_holding || self.demand.is_empty() {
             return;
         }
-        let blockers = self.blockers();
+        let mut blockers = self.blockers();
+        // Nor are there any for a role that the master has rejected.
+        blockers.retain(|blocker| placement.subscription.has_role(&blocker.spec.role));
         if blockers.is_empty() || self.awaits_digests(&self.header.current) {
             return;
         }

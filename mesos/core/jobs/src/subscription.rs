@@ -73,6 +73,11 @@ impl Subscription {
         matches!(self.link, Link::Up { .. })
     }
 
+    /// Returns whether the master has accepted a role on the current connection, so that it can receive offers.
+    pub(crate) fn has_role(&self, role: &str) -> bool {
+        matches!(&self.link, Link::Up { roles } if roles.contains(role))
+    }
+
     pub(crate) fn is_subscribing(&self) -> bool {
         matches!(self.link, Link::Subscribing { .. })
     }

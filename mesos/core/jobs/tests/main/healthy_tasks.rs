@@ -35,6 +35,26 @@ fn agents_that_return_one_by_one_to_a_master_without_a_registry_lose_no_task() {
 }
 
 #[test]
+fn update_stops_no_task_while_the_master_denies_the_role() {
+    for lines in [DATABASE, "role = 'db'; count = 2", "role = 'db'; update.stop_first = true"] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply_named("other", "command = 'one'; role = 'web'");
+        harness.apply(&format!("command = 'one'; {lines}")).run(20);
+        let before = harness.tasks();
+        harness.cluster.denied_roles.insert("db".to_owned());
+        harness.cluster.fail_over();
+        harness.run(10);
+
+        harness.apply(&format!("command = 'two'; {lines}")).run(100);
+        assert_eq!(harness.tasks(), before, "{lines}");
+
+        harness.cluster.denied_roles.clear();
+        harness.run(120);
+        assert_eq!(outcome(&harness).0, RolloutState::Succeeded, "{lines}");
+    }
+}
+
+#[test]
 fn task_that_returns_is_killed_if_its_replacement_is_healthy() {
     let mut harness = running(&["a", "b"], 1);
     harness.set("a", Condition::Unreachable).run(3);

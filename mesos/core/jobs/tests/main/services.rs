@@ -222,6 +222,7 @@ fn failover_at_any_time_of_an_update_launches_no_extra_task() {
 fn role_that_the_master_denies_affects_only_its_own_job() {
     let mut harness = Harness::new(&["a"]);
     harness.try_change("other", Change::apply(named_spec("other", "command = 'one'; role = 'web'"))).unwrap();
+    harness.cluster.denied_roles.insert("denied".to_owned());
     harness.apply("command = 'one'; role = 'denied'").run(5);
     assert_eq!(harness.tasks().len(), 1);
     assert_eq!(

@@ -129,6 +129,8 @@ pub(crate) struct Model {
     connection: Option<FrameworkInfo>,
     pub(crate) is_subscribed: bool,
     pub(crate) is_down: bool,
+    /// The roles with which a subscription is rejected.
+    pub(crate) denied_roles: BTreeSet<String>,
     /// Whether the master lacks the inventory, like Apache Mesos.
     pub(crate) lacks_inventory: bool,
     /// Whether the master lists no framework, as a new one that has not heard of any task.
@@ -227,7 +229,7 @@ impl Model {
         else {
             return;
         };
-        if framework.roles.contains(&"denied".into()) {
+        if framework.roles.iter().any(|role| self.denied_roles.contains(role)) {
             self.connection = None;
             return self.events.push_back(Event::Error("Not authorized".into()));
         }
