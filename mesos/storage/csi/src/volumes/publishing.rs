@@ -363,6 +363,11 @@ impl Volumes {
                 if !volume.is_published() {
                     self.on_disk(move || layout::create_directory(&directory)).await?;
                 }
+                if !self.options.capabilities.stage_unstage_volume {
+                    // A later version of the plugin would take a directory that an earlier one has left for a
+                    // staged volume. The removal fails if there is none, or if it is still mounted.
+                    self.on_disk(move || Ok(std::fs::remove_dir(staging).ok())).await?;
+                }
                 let request = NodePublishVolumeRequest {
                     volume_id,
                     publish_context,

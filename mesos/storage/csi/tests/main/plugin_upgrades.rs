@@ -56,6 +56,25 @@ async fn failed_publication_starts_again_if_the_plugin_gains_staging() {
 }
 
 #[tokio::test]
+async fn failed_staging_does_not_count_after_a_rollback_and_another_upgrade() {
+    let world = World::new().await;
+    let broken = start(&world, true, "boot").await;
+    let id = create(&broken).await;
+    world.script.then("NodeStageVolume", Fault::Code(Code::Internal));
+    broken.publish(&id).await.unwrap_err();
+    broken.stop();
+
+    let old = start(&world, false, "boot").await;
+    let target = old.publish(&id).await.unwrap();
+    old.stop();
+
+    let fixed = start(&world, true, "boot").await;
+    assert_eq!(fixed.publish(&id).await.unwrap(), target);
+    assert_eq!(world.script.calls(), [""; 0]);
+    world.end().await;
+}
+
+#[tokio::test]
 async fn staging_mount_is_not_expected_from_a_plugin_that_no_longer_stages() {
     let world = World::new().await;
     let old = start(&world, true, "boot").await;
