@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::net::IpAddr;
+use std::time::Duration;
 
 use libprocess::{Node, Upid};
 use mesos_api::v1::{AgentInfo, ContainerInfo, DomainInfo};
@@ -14,6 +15,18 @@ use crate::flags::{AgentFlags, message};
 use crate::{host_resources, providers};
 
 const LIBPROCESS_IP: &str = "LIBPROCESS_IP";
+
+/// The time after which libprocess gives up the authentication of a request.
+const AUTHENTICATION_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Returns how long a module or an OIDC provider can delay an executor's request. The agent handles its requests in
+/// order, so that includes the authentication of other clients.
+fn authentication_delay_max(flags: &AgentFlags) -> Duration {
+    let access = &flags.access;
+    let has_module = access.http_authenticators.split(',').any(|name| name.trim() != "basic");
+    let has_provider = access.oidc_issuer.is_some() || access.oidc_providers.is_some();
+    if has_module || has_provider { AUTHENTICATION_TIMEOUT } else { Duration::ZERO }
+}
 
 pub(super) fn options(
     flags: &AgentFlags,
@@ -47,6 +60,7 @@ pub(super) fn options(
         pid: upid.to_string(),
         registration_timeout: flags.executor_registration_timeout,
         reregistration_timeout: flags.executor_reregistration_timeout,
+        authentication_delay_max: authentication_delay_max(flags),
         reregistration_retry_interval: flags.executor_reregistration_retry_interval,
         shutdown_grace_period: flags.executor_shutdown_grace_period,
         recovery_timeout: flags.recovery_timeout,

@@ -1,5 +1,7 @@
 //! The executor lifecycle: subscription, task delivery and termination.
 
+use std::time::Duration;
+
 use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::{
     ExecutorId, FrameworkId, TaskGroupInfo, TaskId, TaskInfo, TaskState, TaskStatus, executor,
@@ -463,7 +465,11 @@ impl Workload {
     /// Starts a wait for the recovered executors to reregister.
     pub(crate) fn await_executors(&mut self, out: &mut Vec<Effect>) {
         self.awaited_executors = self.count_registering();
-        out.push(Effect::After(self.options.reregistration_timeout, Box::new(Input::ReregistrationTimeout)));
+        out.push(Effect::After(self.reregistration_wait(), Box::new(Input::ReregistrationTimeout)));
+    }
+
+    fn reregistration_wait(&self) -> Duration {
+        self.options.reregistration_timeout + self.options.authentication_delay_max
     }
 
     pub(crate) fn reregistration_timeout(&mut self, out: &mut Vec<Effect>) {
@@ -475,7 +481,7 @@ impl Workload {
             return self.await_executors(out);
         }
         self.phase = Phase::Disconnected;
-        let wait = duration::format(self.options.reregistration_timeout);
+        let wait = duration::format(self.reregistration_wait());
         let ids: Vec<FrameworkId> = self.frameworks.values().map(|framework| framework.id()).collect();
         for id in ids {
             let state = self.gone_state(&id);

@@ -32,6 +32,8 @@ pub struct Options {
     pub registration_timeout: Duration,
     /// `--executor_reregistration_timeout`.
     pub reregistration_timeout: Duration,
+    /// How long an executor's request may wait for authentication. It extends `reregistration_timeout`.
+    pub authentication_delay_max: Duration,
     /// `--executor_reregistration_retry_interval`.
     pub reregistration_retry_interval: Option<Duration>,
     /// `--executor_shutdown_grace_period`.
@@ -78,6 +80,7 @@ impl Options {
             endpoint: endpoint.to_owned(),
             registration_timeout: Duration::from_secs(60),
             reregistration_timeout: Duration::from_secs(2),
+            authentication_delay_max: Duration::ZERO,
             reregistration_retry_interval: None,
             shutdown_grace_period: Duration::from_secs(5),
             recovery_timeout: Duration::from_secs(15 * 60),

@@ -189,6 +189,15 @@ fn executor_that_does_not_reregister_is_destroyed() {
 }
 
 #[test]
+fn slow_authentication_extends_the_wait_for_executors() {
+    let (mut world, _) = Fixture::running().restart(|_| {}).unwrap();
+    world.workload.options.authentication_delay_max = std::time::Duration::from_secs(30);
+    world.effects.clear();
+    world.workload.reconnect(&mut world.effects);
+    assert_eq!(world.summary(), ["watch", "after 32"]);
+}
+
+#[test]
 fn agent_keeps_waiting_while_executors_reregister() {
     let mut fixture = Fixture::running();
     fixture.launch("u", "slow");
