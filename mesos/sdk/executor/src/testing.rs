@@ -34,6 +34,8 @@ struct FakeAgentProcess {
     nested: Vec<Nested>,
     /// The number of the next sessions that fail to launch.
     refused_sessions: usize,
+    /// The number of the next waits that get status 500, whichever container they name.
+    failing_waits: usize,
 }
 
 /// A fake nested container.
@@ -129,8 +131,8 @@ impl FakeAgentProcess {
     }
 
     /// Handles an operator call. A container's command selects its behavior: a number exits immediately with
-    /// that wait status, `refuse` fails to launch, `stubborn` exits only on SIGKILL, and any other exits on
-    /// any signal.
+    /// that wait status, `refuse` fails to launch, `stubborn` exits only on SIGKILL, `unwaitable` fails each
+    /// wait, and any other exits on any signal.
     fn operate(&mut self, cx: &mut Context<Self>, request: &Request) -> Reply {
         let call: agent::Call = json::from_slice(&request.body).unwrap();
         if let Some(launch) = call.launch_nested_container_session {
@@ -160,8 +162,15 @@ impl FakeAgentProcess {
         }
         let of = |id: &ContainerId| self.nested.iter().position(|nested| nested.id == *id);
         if let Some(wait) = call.wait_nested_container {
+            if self.failing_waits > 0 {
+                self.failing_waits -= 1;
+                return Response::internal_server_error("a module has failed").into();
+            }
             let Some(index) = of(&wait.container_id) else { return Response::not_found().into() };
             let nested = &mut self.nested[index];
+            if nested.command == "unwaitable" {
+                return Response::internal_server_error("the container is broken").into();
+            }
             if let Some(exit_status) = nested.exit_status {
                 return nested.wait_response(exit_status).into();
             }
@@ -215,6 +224,7 @@ impl FakeAgent {
                     refusals,
                     nested: Vec::new(),
                     refused_sessions: 0,
+                    failing_waits: 0,
                 },
             )
             .unwrap();
@@ -267,6 +277,10 @@ impl FakeAgent {
             writer.write(recordio::encode(&content_type.encode(&event)))
         });
         assert_eq!(written.await, Ok(true));
+    }
+
+    pub(crate) async fn fail_waits(&self, count: usize) {
+        self.process.ask(move |p, _| p.failing_waits = count).await.unwrap();
     }
 
     pub(crate) async fn refuse_sessions(&self, count: usize) {

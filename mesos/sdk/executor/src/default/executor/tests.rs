@@ -218,6 +218,24 @@ async fn slow_launch_of_a_check_leaves_the_whole_timeout_to_its_command() {
     assert_eq!(status.healthy, Some(true), "{}", status.message());
 }
 
+#[tokio::test]
+async fn task_is_not_failed_while_the_agent_fails_every_wait() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    f.agent.fail_waits(9).await;
+    f.agent.launch_group(vec![task("t", "0")]).await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    f.expect_all(&[("t", TaskState::TaskFinished)]).await;
+}
+
+#[tokio::test]
+async fn task_fails_if_only_the_wait_for_its_container_fails() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    f.agent.launch_group(vec![task("t", "unwaitable")]).await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    let status = f.expect_all(&[("t", TaskState::TaskFailed)]).await.remove(0);
+    assert!(status.message().contains("the container is broken"), "{}", status.message());
+}
+
 /// Launches a group of a main task, one init step and one sidecar with these commands.
 async fn launch_ordered(f: &mut Fixture, [main, init, sidecar]: [&str; 3]) {
     let member =
