@@ -310,6 +310,17 @@ impl Resources {
         self.0.iter().any(|resource| resource.name == name && resource.revocable.is_some())
     }
 
+    /// Returns whether these have more of any scalar resource than `other`.
+    pub(crate) fn exceed(&self, other: &Self) -> bool {
+        self.iter().any(|resource| self.thousandths(&resource.name) > other.thousandths(&resource.name))
+    }
+
+    /// Returns the sum of a scalar resource, in the precision of Mesos.
+    fn thousandths(&self, name: &str) -> f64 {
+        let scalars = self.iter().filter(|it| it.name == name).filter_map(|it| it.scalar.as_ref());
+        scalars.map(|scalar| (scalar.value * 1000.0).round()).sum()
+    }
+
     pub(crate) fn limits(&self) -> Limits {
         Limits::of(&self.0)
     }

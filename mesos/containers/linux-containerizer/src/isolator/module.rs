@@ -16,7 +16,7 @@ use super::{BoxError, Isolator, Launch, Subject};
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::launch_info::{LaunchInfo, Mount, RootedPath};
-use crate::runtime::{ContainerDir, Resources, RuntimeDir};
+use crate::runtime::{ContainerDir, Record, Resources, RuntimeDir};
 
 /// The characters of a module's name that are percent-encoded in file names.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
@@ -106,6 +106,14 @@ pub(crate) fn wait<T: Send + 'static>(
     Ok(runtime.block_on(runtime.spawn(future))?)
 }
 
+/// Returns whether an update may add resources to a container, whose checkpoint still has the earlier ones.
+fn is_growing(subject: &Subject) -> bool {
+    match subject.directory.read_json::<Record>(ContainerDir::CONFIG) {
+        Ok(Some(earlier)) => subject.record.resources.exceed(&earlier.resources),
+        Ok(None) | Err(_) => true,
+    }
+}
+
 impl Isolator for Module {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         self.tolerate(self.cleanups.release_previous(launch.subject))?;
@@ -152,7 +160,14 @@ impl Isolator for Module {
         let request = UpdateRequest { container: describe_container(subject) };
         let service = Arc::clone(&self.extension.service);
         let response = wait(async move { service.update(Request::new(request)).await })?;
-        Ok(self.extension.apply_failure_policy(response).map(drop)?)
+        match self.extension.apply_failure_policy(response) {
+            // The agent would destroy the container, and with it the tasks that are still running.
+            Err(error) if !is_growing(subject) => {
+                tracing::warn!(container = %subject.id, %error, "failed to report released resources to a module");
+                Ok(())
+            }
+            result => Ok(result.map(drop)?),
+        }
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {

@@ -10,16 +10,17 @@ use mesos_api::v1::{ContainerId, Environment};
 use mesos_linux_containerizer::{Isolation, IsolationOptions, Options};
 use mesos_modules::wire::{
     CleanupRequest, CleanupResponse, Mount, PrepareLoggerRequest, PrepareLoggerResponse, PrepareRequest,
-    PrepareResponse,
+    PrepareResponse, UpdateRequest, UpdateResponse,
 };
 use mesos_modules::{ContainerLogger, Extension, Isolator, OnFailure, Request, Response, Status};
 use parking_lot::Mutex;
 
-use super::Cgroups;
+use super::{Cgroups, resource};
 use crate::fixture::{self, exited, run_with, shell};
 
 fixture::tests![
     isolator_module_prepares_and_cleans_up_containers,
+    failing_isolator_module_prevents_only_the_growth_of_a_container,
     logger_module_receives_a_copy_of_container_output
 ];
 
@@ -81,6 +82,40 @@ fn isolator_module_prepares_and_cleans_up_containers() {
         let refused = ContainerId::from("no");
         let error = f.containerizer.launch(&refused, f.config(&refused, shell("true"))).await.unwrap_err();
         assert!(error.to_string().contains("call to module 'shows' failed: there is no room"), "{error}");
+        f
+    });
+}
+
+/// An isolator that becomes unavailable once a container runs.
+struct FailingIsolator;
+
+#[mesos_modules::async_trait]
+impl Isolator for FailingIsolator {
+    async fn prepare(&self, _: Request<PrepareRequest>) -> Result<Response<PrepareResponse>, Status> {
+        Ok(Response::new(PrepareResponse::default()))
+    }
+
+    async fn update(&self, _: Request<UpdateRequest>) -> Result<Response<UpdateResponse>, Status> {
+        Err(Status::unavailable("it is restarting"))
+    }
+}
+
+fn failing_isolator_module_prevents_only_the_growth_of_a_container() {
+    let service: Arc<dyn Isolator> = Arc::new(FailingIsolator);
+    let module = Extension { module: "fails".into(), on_failure: OnFailure::Closed, service };
+    let options = IsolationOptions { launcher: Some("posix".into()), ..IsolationOptions::default() };
+    run_with(Isolation::with_modules(options, vec![module]).unwrap(), |f| async {
+        let id = ContainerId::from("c");
+        let mut config = f.config(&id, shell("sleep 600"));
+        config.resources = vec![resource("cpus", 0.1), resource("cpus", 0.2)];
+        f.containerizer.launch(&id, config).await.unwrap();
+        for (cpus, is_accepted) in [(0.4, false), (0.3, true), (0.1, true), (0.2, false)] {
+            let resources = vec![resource("cpus", cpus)];
+            let updated =
+                f.containerizer.update(&id, resources, Default::default(), Default::default()).await;
+            assert_eq!(updated.is_ok(), is_accepted, "{cpus} CPUs: {updated:?}");
+        }
+        f.containerizer.destroy(&id).await.unwrap();
         f
     });
 }
