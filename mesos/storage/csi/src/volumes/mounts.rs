@@ -28,8 +28,9 @@ pub(super) enum Health {
 /// The paths of one volume.
 pub(super) struct Mounts {
     target: PathBuf,
-    /// Absent if the plugin does not stage volumes, even if an earlier version of it staged this one.
-    staging: Option<PathBuf>,
+    staging: PathBuf,
+    /// Whether the plugin stages volumes. Otherwise an earlier version of it may still have staged this one.
+    has_staging: bool,
     record: PathBuf,
     lost_and_found: PathBuf,
 }
@@ -38,21 +39,26 @@ impl Mounts {
     pub(super) fn new(layout: &Layout, id: &str, has_staging: bool) -> Self {
         Self {
             target: layout.target(id),
-            staging: has_staging.then(|| layout.staging(id)),
+            staging: layout.staging(id),
+            has_staging,
             record: layout.mount_record(id),
             lost_and_found: layout.lost_and_found(id),
         }
     }
 
+    fn all_paths(&self) -> impl Iterator<Item = (&'static str, &Path)> {
+        [("target", self.target.as_path()), ("staging", self.staging.as_path())].into_iter()
+    }
+
+    /// Returns the paths that this version of the plugin uses.
     fn paths(&self) -> impl Iterator<Item = (&'static str, &Path)> {
-        let staging = self.staging.as_deref().map(|path| ("staging", path));
-        std::iter::once(("target", self.target.as_path())).chain(staging)
+        self.all_paths().filter(|(name, _)| *name != "staging" || self.has_staging)
     }
 
     /// Returns whether the plugin stages volumes, but has not staged this one. The volume's record does not show
     /// that, because it also passes through the steps that an earlier version of the plugin lacked.
     pub(super) fn needs_staging(&self) -> bool {
-        self.staging.as_deref().is_some_and(|path| inspect(path) == Found::Missing)
+        self.has_staging && inspect(&self.staging) == Found::Missing
     }
 
     /// Returns the names of the paths that were mounted, or `None` if that was never recorded.
@@ -90,7 +96,8 @@ impl Mounts {
         if let Some(problem) = self.problem(recorded.as_deref().unwrap_or_default()) {
             return Err(DiskError::NotMounted { problem });
         }
-        let mounted = self.paths().filter(|(_, path)| inspect(path) == Found::Mounted);
+        // A later version of the plugin may need the staging mount again, and must notice its loss.
+        let mounted = self.all_paths().filter(|(_, path)| inspect(path) == Found::Mounted);
         let now: String = mounted.flat_map(|(name, _)| [name, "\n"]).collect();
         if recorded.as_ref() == Some(&now) {
             return Ok(());

@@ -145,6 +145,28 @@ impl Volumes {
         options: &PublishOptions,
     ) -> Result<(), VolumesError> {
         self.reserve_attachment(id).await?;
+        // The record also passes through the attachment if an earlier version of the plugin lacked that step.
+        let may_lack_attachment = volume.is_attached()
+            && self.options.capabilities.publish_unpublish_volume
+            && volume.record().publish_volume_info.is_empty();
+        match self.resume_mount(id, volume, options).await {
+            Err(error) if may_lack_attachment && is_rejected_by_node(&error) => {
+                warn!(volume = id, %error, "volume may not be attached; attaching it");
+                self.execute(id, volume, Action::ControllerPublish, options).await?;
+                self.write(id, volume).await?;
+                self.resume_mount(id, volume, options).await
+            }
+            mounted => mounted,
+        }
+    }
+
+    /// Makes the calls that the volume's record and mounts show to be missing.
+    async fn resume_mount(
+        &self,
+        id: &str,
+        volume: &mut Volume,
+        options: &PublishOptions,
+    ) -> Result<(), VolumesError> {
         let was_started = volume.is_attached();
         let needs_staging = was_started && self.with_mounts(id, |mounts| Ok(mounts.needs_staging())).await?;
         let mut is_lost = false;
@@ -399,6 +421,18 @@ impl Volumes {
         }
         Ok(())
     }
+}
+
+/// Returns whether the node service has rejected a volume in a way that a missing attachment can explain.
+fn is_rejected_by_node(error: &VolumesError) -> bool {
+    matches!(
+        error,
+        VolumesError::Call(crate::CallError::Status {
+            call: "NodeStageVolume" | "NodePublishVolume",
+            code: Code::InvalidArgument | Code::FailedPrecondition | Code::NotFound,
+            ..
+        })
+    )
 }
 
 /// Returns whether a volume's access mode forbids writing.

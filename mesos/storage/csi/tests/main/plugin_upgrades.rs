@@ -1,4 +1,4 @@
-//! Tests of volumes whose plugin gains or loses `STAGE_UNSTAGE_VOLUME`.
+//! Tests of volumes whose plugin gains or loses an optional step.
 
 use std::fs;
 
@@ -71,6 +71,45 @@ async fn failed_staging_does_not_count_after_a_rollback_and_another_upgrade() {
     let fixed = start(&world, true, "boot").await;
     assert_eq!(fixed.publish(&id).await.unwrap(), target);
     assert_eq!(world.script.calls(), [""; 0]);
+    world.end().await;
+}
+
+#[tokio::test]
+async fn staging_mount_that_was_lost_during_a_rollback_is_restored() {
+    let world = World::new().await;
+    let first = start(&world, true, "boot").await;
+    let id = create(&first).await;
+    // A link counts as a mount.
+    let staging = world.layout().staging(&id);
+    fs::create_dir_all(world.layout().stages()).unwrap();
+    std::os::unix::fs::symlink(world.directory.path(), &staging).unwrap();
+    first.publish(&id).await.unwrap();
+    first.stop();
+
+    let old = start(&world, false, "boot").await;
+    old.publish(&id).await.unwrap();
+    old.stop();
+    fs::remove_file(&staging).unwrap();
+    fs::create_dir(&staging).unwrap();
+
+    let new = start(&world, true, "boot").await;
+    // The scripted plugin mounts nothing, so only its calls count.
+    let _ = new.publish(&id).await;
+    assert_eq!(world.script.calls(), FROM_SCRATCH);
+    world.end().await;
+}
+
+#[tokio::test]
+async fn volume_without_a_publish_context_is_attached_when_the_node_rejects_it() {
+    let world = World::new().await;
+    let volumes = start(&world, true, "boot").await;
+    let id = create(&volumes).await;
+    volumes.publish(&id).await.unwrap();
+    world.script.calls();
+
+    world.script.then("NodePublishVolume", Fault::Code(Code::InvalidArgument));
+    volumes.publish(&id).await.unwrap();
+    assert_eq!(world.script.calls(), ["NodePublishVolume", "ControllerPublishVolume", "NodePublishVolume"]);
     world.end().await;
 }
 
