@@ -7,7 +7,8 @@ use std::process::{Child, Command, Stdio};
 use std::sync::{LazyLock, Mutex, PoisonError};
 
 /// Reads directory names until the test process exits. For those that still exist it then does the cleanup
-/// that was missed: it kills the processes started in them and removes them.
+/// that was missed: it kills the processes started in them, unmounts what a killed agent has left, and
+/// removes them.
 const SCRIPT: &str = r#"
 directories=
 while read -r directory; do directories="$directories $directory"; done
@@ -16,8 +17,8 @@ for directory in $directories; do
     for process in /proc/[0-9]*; do
         if grep -qsa -e "$directory" "$process/environ" "$process/cmdline"; then kill -9 "${process#/proc/}"; fi
     done
-    umount --lazy "$directory/disk"
-    rm -rf "$directory"
+    cut -d ' ' -f 5 /proc/self/mountinfo | grep "^$directory/" | sort -r | xargs -r -n 1 umount --lazy
+    rm -rf --one-file-system "$directory"
 done
 "#;
 
