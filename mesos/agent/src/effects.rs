@@ -8,8 +8,8 @@ use mesos_api::internal::{
     ExecutorReregisteredMessage, ExecutorToFrameworkMessage, ExitedExecutorMessage, ReconnectExecutorMessage,
     StatusUpdate,
 };
-use mesos_api::v1::{ContainerId, ExecutorId, FrameworkId, FrameworkInfo, Resource, TaskInfo, executor};
-use mesos_workload::{Effect, File, Input, Link, PrepareError, Refusal};
+use mesos_api::v1::{ContainerId, ExecutorId, FrameworkId, FrameworkInfo, TaskInfo, executor};
+use mesos_workload::{Effect, File, Input, Link, PrepareError, Refusal, Shrink};
 use stout::error::chain;
 use tracing::{error, info, warn};
 
@@ -174,15 +174,16 @@ impl AgentProcess {
         cx: &mut Context<Self>,
         update: StatusUpdate,
         file: Option<PathBuf>,
-        shrink: Option<(ContainerId, Vec<Resource>)>,
+        shrink: Option<Shrink>,
     ) {
-        let Some((container, resources)) = shrink else {
+        let Some(Shrink { container, resources, includes_queued_tasks }) = shrink else {
             self.updates.update(update, file);
             return;
         };
         cx.run(self.update_container(&container, resources), move |agent, cx, shrunk| {
             if let Err(error) = shrunk
                 && !is_unknown(&error)
+                && !includes_queued_tasks
             {
                 let run = agent.workload.executor_in(&container.value).map(|(_, executor)| {
                     let executor_id = executor.info.executor_id.clone();

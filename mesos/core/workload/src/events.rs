@@ -473,8 +473,8 @@ pub enum Effect {
         update: Box<StatusUpdate>,
         /// The checkpoint file of its stream, if the stream is checkpointed.
         file: Option<PathBuf>,
-        /// A container to shrink to these resources before the update is passed on.
-        shrink: Option<(ContainerId, Vec<Resource>)>,
+        /// A container to shrink before the update is passed on.
+        shrink: Option<Shrink>,
     },
     /// Resend the updates in flight of a framework that has reconnected.
     ResumeUpdates(FrameworkId),
@@ -566,4 +566,16 @@ pub enum Count {
     LaunchError,
     /// This many errors occurred during recovery.
     RecoveryErrors(u64),
+}
+
+/// The release of a terminated task's resources.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Shrink {
+    /// The executor's container.
+    pub container: ContainerId,
+    /// The resources that remain.
+    pub resources: Vec<Resource>,
+    /// Whether those include the resources of queued tasks. A failure may then be due to their addition, which
+    /// fails only those tasks and leads to another release.
+    pub includes_queued_tasks: bool,
 }

@@ -62,7 +62,7 @@ mod tests;
 
 pub use drain::Drain;
 pub use events::{
-    Count, Effect, Garbage, Input, Launch, LaunchError, PrepareError, Refusal, RunKey, Subscription,
+    Count, Effect, Garbage, Input, Launch, LaunchError, PrepareError, Refusal, RunKey, Shrink, Subscription,
     Termination, VolumeRemoval,
 };
 pub use model::{Executor, ExecutorState, Framework, Link};

@@ -9,7 +9,7 @@ use mesos_api::v1::{
 use mesos_updates::Uuid;
 use stout::Time;
 
-use crate::events::{Count, Effect};
+use crate::events::{Count, Effect, Shrink};
 use crate::executors::send;
 use crate::launch::run_id;
 use crate::model::{ExecutorState, has_capability};
@@ -168,7 +168,11 @@ impl Workload {
         // Shrink the container first, because the master may reoffer the task's resources as soon as it sees
         // the update.
         let living = executor.state != ExecutorState::Terminated;
-        let shrink = (terminal && living).then(|| (key.container, executor.allocated().to_protos()));
+        let shrink = (terminal && living).then(|| Shrink {
+            container: key.container,
+            resources: executor.allocated().to_protos(),
+            includes_queued_tasks: !executor.queued.is_empty(),
+        });
         out.push(Effect::Count(Count::ValidUpdate));
         if terminal {
             out.push(Effect::Count(Count::TaskTerminated(update.status.state())));

@@ -29,10 +29,10 @@ fn task_is_delivered_to_its_executor_and_updates_are_forwarded() {
     assert_eq!(world.summary(), ["update t TASK_RUNNING"]);
     world.send_update("e", "t", TaskFinished);
     assert_eq!(world.summary(), ["update t TASK_FINISHED"]);
-    let Some(Effect::Update { shrink: Some((_, left)), .. }) = world.effects.last() else {
+    let Some(Effect::Update { shrink: Some(shrink), .. }) = world.effects.last() else {
         panic!("{:?}", world.effects)
     };
-    assert_eq!(left.len(), 2, "only the executor's own resources remain");
+    assert_eq!(shrink.resources.len(), 2, "only the executor's own resources remain");
     world.acknowledge("t", true);
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert_eq!((executor.completed.len(), executor.has_incomplete_tasks()), (1, false));
@@ -220,6 +220,22 @@ fn running_task_outlasts_a_failure_to_add_resources() {
     world.run(aware(framework(false)), task("b", "e"));
     world.apply(failed(&world, vec![super::world::task_id("b")]));
     assert_eq!(world.summary(), ["update b TASK_DROPPED"]);
+}
+
+#[test]
+fn release_of_resources_says_whether_it_also_adds_those_of_queued_tasks() {
+    let mut world = World::running(aware(framework(false)), task("a", "e"));
+    let includes_queued_tasks = |world: &World| match world.effects.last() {
+        Some(Effect::Update { shrink: Some(shrink), .. }) => shrink.includes_queued_tasks,
+        _ => panic!("{:?}", world.effects),
+    };
+    world.run(aware(framework(false)), task("b", "e"));
+    world.send_update("e", "a", TaskFinished);
+    assert!(includes_queued_tasks(&world));
+
+    let (run, tasks) = (world.run_key("e"), vec![super::world::task_id("b")]);
+    world.apply(Input::Prepared { run, tasks, outcome: Err(PrepareError::Checkpoint("no space".into())) });
+    assert!(!includes_queued_tasks(&world));
 }
 
 #[test]
