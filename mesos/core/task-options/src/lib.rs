@@ -106,6 +106,9 @@ pub enum OnChange {
     Restart,
 }
 
+/// The header of an agent's error response to a wait, if the cause is the container and not the agent.
+pub const CONTAINER_FAILURE_HEADER: &str = "mesos-container-failure";
+
 /// The directory in the executor's sandbox that holds the group's files and directories.
 pub const SHARED_DIRECTORY: &str = "shared";
 

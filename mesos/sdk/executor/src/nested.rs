@@ -8,19 +8,16 @@ use mesos_api::media::RECORDIO;
 use mesos_api::v1::agent::{Call, Response, call, response};
 use mesos_api::v1::{CommandInfo, ContainerId};
 use mesos_api_client::Endpoint;
+use mesos_task_options::CONTAINER_FAILURE_HEADER;
 use stout::error::chain;
 use tokio::time::sleep;
 use tracing::warn;
-use uuid::Uuid;
 
 use crate::agent::{endpoint, unreachable};
 use crate::{CallError, Options};
 
 /// Delay before retrying a call when the agent is unreachable or not ready.
 const RETRY_WAIT: Duration = Duration::from_secs(1);
-
-/// How often a wait is repeated although the agent serves others, because an outage may have just ended.
-const WAIT_FAILURES_MAX: u32 = 2;
 
 /// Size limit of a response, far above that of any container call.
 const RESPONSE_SIZE_MAX: usize = 4 << 20;
@@ -89,9 +86,11 @@ impl Containers {
     }
 
     /// Waits for a container to terminate. Returns `None` if the agent does not know the container. Retries
-    /// while the agent is unavailable, or fails the wait for any container.
+    /// while the agent is unavailable, or fails for a reason other than the container.
     pub(crate) async fn wait(&self, container_id: ContainerId) -> Result<Option<Termination>, String> {
-        match self.wait_through_outages(&container_id).await {
+        let wait = call::WaitNestedContainer { container_id };
+        let call = Call::wait_nested_container(wait);
+        match self.call_with_retry(&call).await {
             Ok(body) => {
                 let response = self.endpoint.content_type().decode::<Response>(&body);
                 let response = response
@@ -100,25 +99,6 @@ impl Containers {
             }
             Err((404, _)) => Ok(None),
             Err((code, text)) => Err(format!("the agent responded with status {code}: {text}")),
-        }
-    }
-
-    /// Status 500 may concern the container, or mean that the agent's authenticator has failed. A wait for a
-    /// container that does not exist shows which: it gets 404 only if the agent serves the call.
-    async fn wait_through_outages(&self, container_id: &ContainerId) -> Result<Vec<u8>, (u16, String)> {
-        let wait = |container_id| Call::wait_nested_container(call::WaitNestedContainer { container_id });
-        let mut confirmed_failures = 0;
-        loop {
-            let text = match self.call_with_retry(&wait(container_id.clone())).await {
-                Err((500, text)) if confirmed_failures < WAIT_FAILURES_MAX => text,
-                result => return result,
-            };
-            let missing = ContainerId { value: format!("probe-{}", Uuid::new_v4()), ..container_id.clone() };
-            if !matches!(self.call_with_retry(&wait(missing)).await, Err((500, _))) {
-                confirmed_failures += 1;
-            }
-            warn!(error = text, "failed to wait for a container; retrying");
-            sleep(RETRY_WAIT).await;
         }
     }
 
@@ -153,7 +133,12 @@ impl Containers {
 
     async fn call(&self, call: &Call) -> Result<Vec<u8>, CallError> {
         let response = self.endpoint.post(call).await.map_err(unreachable)?;
+        let is_wait = call.wait_nested_container.is_some();
         match response.status.as_u16() {
+            // A module has failed, such as the authenticator, which says nothing about the container.
+            500 if is_wait && response.header(CONTAINER_FAILURE_HEADER).is_none() => {
+                Err(CallError::Refused { code: 503, text: refused(response).await.to_string() })
+            }
             200 | 202 => Ok(response.bytes(RESPONSE_SIZE_MAX).await.map_err(unreachable)?.into()),
             _ => Err(refused(response).await),
         }

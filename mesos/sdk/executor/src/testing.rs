@@ -34,7 +34,7 @@ struct FakeAgentProcess {
     nested: Vec<Nested>,
     /// The number of the next sessions that fail to launch.
     refused_sessions: usize,
-    /// The number of the next waits that get status 500, whichever container they name.
+    /// The number of the next waits that get status 500 for a failed module.
     failing_waits: usize,
 }
 
@@ -169,7 +169,8 @@ impl FakeAgentProcess {
             let Some(index) = of(&wait.container_id) else { return Response::not_found().into() };
             let nested = &mut self.nested[index];
             if nested.command == "unwaitable" {
-                return Response::internal_server_error("the container is broken").into();
+                let response = Response::internal_server_error("the container is broken");
+                return response.with_header(mesos_task_options::CONTAINER_FAILURE_HEADER, "true").into();
             }
             if let Some(exit_status) = nested.exit_status {
                 return nested.wait_response(exit_status).into();

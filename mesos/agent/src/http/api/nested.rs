@@ -14,6 +14,7 @@ use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskResou
 use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Signal, Termination};
 use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
+use mesos_task_options::CONTAINER_FAILURE_HEADER;
 use mesos_workload::paths::container_text;
 use stout::error::chain;
 
@@ -246,7 +247,9 @@ fn check_resources(id: &ContainerId, resources: &[Resource]) -> Result<(), Strin
 pub(super) async fn wait(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
     authorize(&incoming, ContainerOperation::Wait.action(&id), &id).await?;
-    let termination = incoming.view.containerizer.wait(&id).await.map_err(|error| common::failed(&error))?;
+    let termination = incoming.view.containerizer.wait(&id).await;
+    let termination =
+        termination.map_err(|error| common::failed(&error).with_header(CONTAINER_FAILURE_HEADER, "true"))?;
     let termination = termination.ok_or_else(|| not_found(&id))?;
     Ok(incoming.respond(&wait_response(call.r#type(), termination)))
 }

@@ -219,16 +219,16 @@ async fn slow_launch_of_a_check_leaves_the_whole_timeout_to_its_command() {
 }
 
 #[tokio::test]
-async fn task_is_not_failed_while_the_agent_fails_every_wait() {
+async fn task_is_not_failed_when_a_module_fails_the_wait_for_it() {
     let mut f = Fixture::start(DefaultExecutor::new).await;
-    f.agent.fail_waits(9).await;
+    f.agent.fail_waits(4).await;
     f.agent.launch_group(vec![task("t", "0")]).await;
     f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
     f.expect_all(&[("t", TaskState::TaskFinished)]).await;
 }
 
 #[tokio::test]
-async fn task_fails_if_only_the_wait_for_its_container_fails() {
+async fn task_fails_if_its_container_fails_the_wait() {
     let mut f = Fixture::start(DefaultExecutor::new).await;
     f.agent.launch_group(vec![task("t", "unwaitable")]).await;
     f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
