@@ -412,20 +412,6 @@ impl History {
         self.world.effects.clear();
     }
 
-    /// Returns a task's terminal updates, except for a loss that its reconnected agent has disproved.
-    fn terminal_updates(&self, connection: ConnectionId, task: &str) -> Vec<(TaskState, Option<Reason>)> {
-        let mut ends = Vec::new();
-        let updates = self.sent.iter().filter(|(to, name, ..)| *to == connection && name == task);
-        for &(_, _, state, reason) in updates {
-            if state.is_terminal() {
-                ends.push((state, reason));
-            } else if reason == Some(Reason::AgentReregistered) {
-                ends.pop_if(|end| *end == (TaskState::TaskLost, Some(Reason::AgentDisconnected)));
-            }
-        }
-        ends
-    }
-
     /// Asserts that every task of a partition-aware framework that never disconnected is either live or has
     /// terminated exactly once.
     fn check_terminal_updates(&self) {
@@ -438,7 +424,12 @@ impl History {
             if self.interrupted.contains(id) || !framework.capabilities.partition_aware {
                 continue;
             }
-            let mut ends = self.terminal_updates(*connection, task);
+            let mut ends: Vec<_> = self
+                .sent
+                .iter()
+                .filter(|(to, name, state, _)| to == connection && name == task && state.is_terminal())
+                .map(|(_, _, state, reason)| (*state, *reason))
+                .collect();
             // As in Mesos, the current states of a reregistering agent's tasks are sent again, including a
             // terminal state that was sent but not acknowledged.
             ends.dedup_by(|(again, reason), (end, _)| {
