@@ -116,7 +116,9 @@ impl MasterProcess {
         let mut connected = match (cx.node().uses_incoming_connection(address), port_check) {
             (true, PortCheck::BeforeAdmission) => cx.node().probe(address, PROBE_TIMEOUT),
             (true, PortCheck::AfterAdmission) => {
-                self.probe_port(cx, agent.clone(), hostname.clone());
+                // The probe follows the registration, because reaching an agent clears its earlier failure.
+                let (agent, hostname) = (agent.clone(), hostname.clone());
+                waiting.push(Box::new(move |master, cx| master.probe_port(cx, agent, hostname)));
                 cx.node().connected(address)
             }
             (false, _) => cx.node().connected(address),
