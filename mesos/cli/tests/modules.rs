@@ -213,7 +213,7 @@ fn agent_applies_the_failure_policy_when_a_module_is_killed_under_load() {
     }
 }
 
-/// The default executor retries after this status, and fails its tasks after any other.
+/// The default executor of an earlier release fails its tasks after any other status.
 #[test]
 fn calls_on_a_container_get_503_during_an_outage_of_the_authorizer() {
     let mut cluster = Cluster::separate(0, &[], &[]);

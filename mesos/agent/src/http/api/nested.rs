@@ -67,8 +67,8 @@ fn object(incoming: &Incoming, id: &ContainerId) -> Object {
 
 /// Authorizes a call on a container that has been launched.
 ///
-/// A failure of the authorizer gives 503, which executors retry. With any other status, the default executor
-/// would fail the task that it waits for.
+/// A failure of the authorizer gives 503, because the default executor of an earlier release retries only that
+/// status, and otherwise fails the task that it waits for.
 pub(super) async fn authorize(
     incoming: &Incoming,
     action: Action,
