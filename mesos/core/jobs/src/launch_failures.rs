@@ -9,7 +9,7 @@ use std::time::Duration;
 use stout::Time;
 
 /// How long an agent is avoided after its last failure.
-const AVOIDANCE_TIME: Duration = Duration::from_mins(10);
+pub(crate) const AVOIDANCE_TIME: Duration = Duration::from_mins(10);
 
 /// The number of agents whose failures show that the cause is not one of them.
 const AGENTS_FOR_BLAME: usize = 3;

@@ -13,7 +13,7 @@
 //! | `service`, `batch`, `rollout` | which instances need a task, which tasks stop, and whether a change has succeeded |
 //! | `system`, `canaries`, `turns` | which instances a system job has, and which get a new version first |
 //! | `placement`, `volumes`, `support`, `fit` | where a task starts |
-//! | `stop_first`, `quota` | whether an old task stops before its successor starts |
+//! | `stop_first`, `quota`, `launch_outages` | whether an old task stops before its successor starts |
 //! | `room`, `precedence` | which instance gets the free resources |
 //! | `launch`, `digests` | what a task runs |
 //! | `discovery`, `files`, `peers`, `edits` | who learns of a changed endpoint or template |
@@ -64,6 +64,7 @@ mod inventory;
 mod job;
 mod launch;
 mod launch_failures;
+mod launch_outages;
 mod missing;
 mod offers;
 mod peers;

@@ -16,6 +16,7 @@ use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::launch::{self, Definition, Launch};
+use crate::launch_outages::LaunchOutages;
 use crate::offers::{Offered, Offers};
 use crate::quota::{Charge, Outlook};
 use crate::room::Room;
@@ -42,6 +43,7 @@ pub(crate) struct Placement<'a> {
     pub(crate) offers: &'a mut Offers,
     pub(crate) inventory: &'a Inventory,
     pub(crate) subscription: &'a Subscription,
+    pub(crate) outages: &'a LaunchOutages,
     /// The serial number of the latest task.
     pub(crate) launches: &'a mut u64,
     pub(crate) principal: Option<&'a str>,

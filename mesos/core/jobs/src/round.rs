@@ -40,6 +40,7 @@ impl Scheduler {
         }
         self.awaited_quota.clone_from(&awaited);
         self.withhold_unlisted_agents(offers, step.now);
+        self.launch_outages.expire(step.now);
         self.place_jobs(&names, offers, awaited, step);
         for name in &names {
             if let Some(job) = self.state.jobs.get_mut(name) {
@@ -109,6 +110,7 @@ impl Scheduler {
             offers,
             inventory: &self.inventory,
             subscription: &self.subscription,
+            outages: &self.launch_outages,
             launches: &mut self.state.identity.launches,
             principal: self.framework.principal.as_deref(),
             framework_id: self.state.identity.framework_id.as_deref(),

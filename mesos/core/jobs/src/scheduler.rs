@@ -22,6 +22,7 @@ use crate::duplicate_volumes::Watch;
 use crate::files::Encoded;
 use crate::inventory::{ClusterView, Inventory, InventoryError, Scope};
 use crate::job::Job;
+use crate::launch_outages::LaunchOutages;
 use crate::offers::{Offers, is_imminent};
 use crate::purged::Purged;
 use crate::quota::Charge;
@@ -136,6 +137,7 @@ pub struct Scheduler {
     pub(crate) purged: Purged,
     pub(crate) volume_watch: Watch,
     pub(crate) stranded: Stranded,
+    pub(crate) launch_outages: LaunchOutages,
     /// A serial number beyond those of all tasks from before the takeover, even if the log is behind.
     pub(crate) first_serial: u64,
     pub(crate) reconciliation: Reconciliation,
@@ -207,6 +209,7 @@ impl Scheduler {
             purged,
             volume_watch,
             stranded: Stranded::default(),
+            launch_outages: LaunchOutages::default(),
             first_serial,
             state,
             agenda,
@@ -300,6 +303,7 @@ impl Scheduler {
         };
         let mut verdict = Verdict::Unknown;
         if let Some(job) = self.state.jobs.get_mut(name.job) {
+            self.launch_outages.observe(job, name.key, status, now);
             job.record_digest(name, status, now);
             match name.member {
                 None => verdict = job.update(name.key, status, now),

@@ -26,6 +26,8 @@ pub(crate) enum Misfit {
     Inactive,
     #[error("launches fail")]
     LaunchesFail,
+    #[error("launches as this user are denied")]
+    LaunchesDenied,
     #[error("max_per_agent is reached")]
     AgentLimit,
     #[error("not enough {0}")]
@@ -51,6 +53,11 @@ pub(crate) enum Misfit {
 impl Misfit {
     pub(crate) fn is_quota(&self) -> bool {
         matches!(self, Self::QuotaLimit(_) | Self::QuotaHeadroom(_))
+    }
+
+    /// Returns whether it can end without an event of the job or a new offer.
+    pub(crate) fn needs_polling(&self) -> bool {
+        self.is_quota() || matches!(self, Self::LaunchesFail | Self::LaunchesDenied)
     }
 
     /// Returns whether the end of another job's task could remove it.

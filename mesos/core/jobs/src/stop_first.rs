@@ -177,7 +177,7 @@ impl Job {
                     instance.lacks_room = true;
                     step.repeat();
                 }
-                if misfit.is_quota() {
+                if misfit.needs_polling() {
                     step.wake_at(step.now + AGENT_REPORT_AGE_MAX);
                 }
                 self.shortage.add(&task.agent, misfit);
@@ -214,6 +214,7 @@ impl Job {
         if self.launch_failures.count(agent) > 0 {
             return Err(Misfit::LaunchesFail);
         }
+        placement.outages.check(&blocker.spec, agent)?;
         placement.inventory.check_features(agent, &blocker.spec.required_features())?;
         let is_other =
             |task: &&Task| task.agent == agent && !task.is_stopping() && task.id != blocker.task.id;

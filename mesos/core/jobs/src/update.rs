@@ -39,7 +39,7 @@ pub(crate) enum Cause {
 }
 
 impl Cause {
-    fn of(task: &Task, status: &TaskStatus) -> Self {
+    pub(crate) fn of(task: &Task, status: &TaskStatus) -> Self {
         let is_staging = task.phase == Phase::Staging;
         let reason = status.reason.map(|_| status.reason());
         match (status.state(), reason) {

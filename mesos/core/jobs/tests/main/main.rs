@@ -10,6 +10,7 @@ mod harness;
 mod healthy_tasks;
 mod images;
 mod late_agents;
+mod launch_outages;
 mod owners;
 mod placement;
 mod recovery;

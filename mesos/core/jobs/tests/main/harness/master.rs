@@ -1,7 +1,8 @@
 //! The model of the master and its agents.
 //!
 //! A task's command selects its behavior: `fail` and `finish` end at once, `crash` and `work` do so after six seconds,
-//! `hang` never becomes healthy, and `unpullable` cannot be launched. Of a task group, only the main task is modeled.
+//! `hang` never becomes healthy, `unpullable` cannot be launched, and the master denies `denied`. Of a task group, only the
+//! main task is modeled.
 
 mod checks;
 mod quota;
@@ -16,7 +17,7 @@ use mesos_api::v1::master::response::{
 };
 use mesos_api::v1::offer::operation::LaunchGroup;
 use mesos_api::v1::scheduler::{Call, call};
-use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{
     AgentInfo, Attribute, Filters, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus,
     resource, value,
@@ -43,6 +44,8 @@ pub(crate) enum Condition {
     Disconnected,
     /// Launches fail.
     DiskFull,
+    /// Its authorizer denies launches.
+    Denying,
     /// It runs its tasks, and the master has given it up.
     Unreachable,
     /// It runs its tasks, and has not registered with a new master, which has it in its registry.
@@ -53,7 +56,7 @@ pub(crate) enum Condition {
 
 impl Condition {
     pub(crate) fn is_registered(self) -> bool {
-        matches!(self, Self::Normal | Self::Deactivated | Self::Disconnected | Self::DiskFull)
+        matches!(self, Self::Normal | Self::Deactivated | Self::Disconnected | Self::DiskFull | Self::Denying)
     }
 }
 
@@ -131,6 +134,10 @@ pub(crate) struct Model {
     pub(crate) is_down: bool,
     /// The roles with which a subscription is rejected.
     pub(crate) denied_roles: BTreeSet<String>,
+    /// Whether the master's authorizer denies all launches.
+    pub(crate) denies_launches: bool,
+    /// The commands that have become like `unpullable`.
+    pub(crate) unpullable_commands: BTreeSet<String>,
     /// Whether the master lacks the inventory, like Apache Mesos.
     pub(crate) lacks_inventory: bool,
     /// Whether the master lists no framework, as a new one that has not heard of any task.
@@ -264,6 +271,10 @@ impl Model {
             reason: reason.map(Into::into),
             ..TaskStatus::default()
         };
+        if reason == Some(Reason::TaskUnauthorized) {
+            let is_from_agent = self.condition(agent) == Condition::Denying;
+            status.set_source(if is_from_agent { Source::Agent } else { Source::Master });
+        }
         self.add_check_results(&mut status);
         let is_from_agent = state.is_terminal() && reason != Some(Reason::Reconciliation);
         if is_from_agent && (!self.is_subscribed || !self.condition(agent).is_registered()) {
@@ -341,7 +352,8 @@ impl Model {
             agents.shuffle(&mut Xoshiro256PlusPlus::seed_from_u64(self.now.as_secs() as u64));
         }
         for agent in agents {
-            if !matches!(self.condition(agent), Condition::Normal | Condition::DiskFull) {
+            if !matches!(self.condition(agent), Condition::Normal | Condition::DiskFull | Condition::Denying)
+            {
                 continue;
             }
             let is_wanted = |role: &&&String| {
@@ -485,7 +497,11 @@ impl Model {
 
     fn start(&mut self, id: &str, agent: &str) {
         let command = self.tasks[id].command().to_owned();
-        if command == "unpullable" || self.condition(agent) == Condition::DiskFull {
+        if self.denies_launches || command == "denied" || self.condition(agent) == Condition::Denying {
+            return self.end_task(id, TaskState::TaskError, Some(Reason::TaskUnauthorized));
+        }
+        let is_unpullable = command == "unpullable" || self.unpullable_commands.contains(&command);
+        if is_unpullable || self.condition(agent) == Condition::DiskFull {
             return self.end_task(id, TaskState::TaskFailed, Some(Reason::ContainerLaunchFailed));
         }
         self.send_status(id, agent, TaskState::TaskStarting, None);
