@@ -15,6 +15,7 @@ mod output;
 mod output_order;
 mod quota;
 mod release;
+mod rescinded_offers;
 mod run;
 mod settings;
 mod shutdown;

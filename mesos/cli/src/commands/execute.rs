@@ -20,7 +20,9 @@ use tokio::time::Instant;
 use super::command_info::uris;
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
 use super::launcher::waits::Waits;
-use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown, until};
+use super::launcher::{
+    KILL_INTERVAL, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown, until,
+};
 use super::run::framework;
 use super::status::{describe, is_last};
 use crate::args::{Login, Master};
@@ -191,6 +193,8 @@ async fn follow(
                         line(&format!("Submitted task '{task}' to agent '{agent}'"))?;
                     }
                 }
+                Some(LaunchEvent::Rescinded) if interrupted => return Ok(ExitCode::from(INTERRUPTED)),
+                Some(LaunchEvent::Rescinded) => note(RESCINDED),
                 Some(LaunchEvent::Update(status)) => {
                     let update = describe(&status, &format!(" for task '{}'", status.task_id));
                     line(&format!("Received status update {update}"))?;

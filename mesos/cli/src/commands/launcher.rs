@@ -1,4 +1,4 @@
-//! The scheduler behind `mesos run` and `mesos execute`. It launches its tasks once, on the first offer that
+//! The scheduler behind `mesos run` and `mesos execute`. It launches its tasks once, on the first valid offer that
 //! fits, and reports their progress.
 
 pub(super) mod deadline;
@@ -9,6 +9,7 @@ use std::time::Duration;
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::scheduler::call;
 use mesos_api::v1::scheduler::event::Subscribed;
+use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{
     AgentId, ExecutorInfo, Filters, FrameworkId, Offer, TaskGroupInfo, TaskInfo, TaskStatus,
 };
@@ -24,6 +25,7 @@ use crate::output::{multiline, plain};
 pub(super) const KILL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The tasks to launch: independent tasks, or a task group with its executor.
+#[derive(Clone)]
 pub(super) struct Plan {
     pub(super) tasks: Vec<TaskInfo>,
     pub(super) group: Option<ExecutorInfo>,
@@ -56,13 +58,27 @@ pub(super) enum LaunchEvent {
         offers: Vec<String>,
     },
     Launched(AgentId),
+    /// The offer was rescinded before the launch reached the master. No task has started, and another offer is awaited.
+    Rescinded,
     Update(Box<TaskStatus>),
     /// A fatal framework error.
     Error(String),
 }
 
+/// The message for [`LaunchEvent::Rescinded`].
+pub(super) const RESCINDED: &str = "the master rescinded the offer before the launch; waiting for another";
+
+enum Stage {
+    AwaitingOffer,
+    /// The master has dropped this many of the tasks because of an invalid offer.
+    Launched {
+        dropped: usize,
+    },
+}
+
 pub(super) struct Launcher {
-    plan: Option<Plan>,
+    plan: Plan,
+    stage: Stage,
     attachments: Option<Attachments>,
     events: mpsc::UnboundedSender<LaunchEvent>,
 }
@@ -70,7 +86,7 @@ pub(super) struct Launcher {
 impl Launcher {
     pub(super) fn new(plan: Plan) -> (Self, mpsc::UnboundedReceiver<LaunchEvent>) {
         let (events, receiver) = mpsc::unbounded_channel();
-        (Self { plan: Some(plan), attachments: None, events }, receiver)
+        (Self { plan, stage: Stage::AwaitingOffer, attachments: None, events }, receiver)
     }
 
     /// Restricts the launch to offers that contain these volumes.
@@ -90,10 +106,11 @@ impl Scheduler for Launcher {
     }
 
     fn offers(&mut self, driver: &Driver, offers: Vec<Offer>) {
-        let Some(plan) = self.plan.take() else {
+        if let Stage::Launched { .. } = self.stage {
             driver.decline(offers.into_iter().map(|offer| offer.id), forever());
             return;
-        };
+        }
+        let plan = &self.plan;
         let needed = plan.resources();
         let (offers, others): (Vec<_>, Vec<_>) = offers
             .into_iter()
@@ -110,25 +127,33 @@ impl Scheduler for Launcher {
         match chosen {
             Some(offer) => {
                 let agent = offer.agent_id.clone();
-                let operation = plan.operation(&offer, self.attachments.as_ref());
+                let operation = plan.clone().operation(&offer, self.attachments.as_ref());
                 driver.accept([offer.id], vec![operation], forever());
                 driver.suppress(Vec::new());
+                self.stage = Stage::Launched { dropped: 0 };
                 self.emit(LaunchEvent::Launched(agent));
             }
-            None => {
-                if !on_offer.is_empty() {
-                    self.emit(LaunchEvent::NoFit { needed, offers: on_offer });
-                }
-                self.plan = Some(plan);
-            }
+            None if on_offer.is_empty() => {}
+            None => self.emit(LaunchEvent::NoFit { needed, offers: on_offer }),
         }
         if !rest.is_empty() {
             driver.decline(rest, None);
         }
     }
 
-    fn update(&mut self, _driver: &Driver, status: TaskStatus) {
-        self.emit(LaunchEvent::Update(Box::new(status)));
+    fn update(&mut self, driver: &Driver, status: TaskStatus) {
+        let is_dropped = status.source() == Source::Master && status.reason() == Reason::InvalidOffers;
+        match &mut self.stage {
+            Stage::Launched { dropped } if is_dropped => {
+                *dropped += 1;
+                if *dropped == self.plan.tasks.len() {
+                    self.stage = Stage::AwaitingOffer;
+                    driver.revive(Vec::new());
+                    self.emit(LaunchEvent::Rescinded);
+                }
+            }
+            _ => self.emit(LaunchEvent::Update(Box::new(status))),
+        }
     }
 
     fn unavailable(&mut self, _driver: &Driver, reason: String) {

@@ -24,7 +24,7 @@ use volumes::Volumes;
 
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
 use super::launcher::waits::Waits;
-use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown};
+use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown};
 use super::pull_progress;
 use super::status::{describe, exit_status, is_command_exit, is_last};
 use crate::address::Address;
@@ -315,6 +315,13 @@ impl Follower {
                 self.progress.waiting(format!("waiting for an offer that fits: {cause}"));
             }
             LaunchEvent::Launched(agent) => self.agent = Some(agent),
+            LaunchEvent::Rescinded => {
+                self.agent = None;
+                if let Some(status) = self.end {
+                    return Ok(Some(ExitCode::from(status)));
+                }
+                self.progress.info(RESCINDED);
+            }
             LaunchEvent::Update(status) => return Ok(self.update(&status)),
         }
         Ok(None)

@@ -90,6 +90,7 @@ impl Waits {
             LaunchEvent::Subscribed(_) => self.link = Link::Subscribed,
             LaunchEvent::NoFit { .. } => self.stage = Stage::NoFit,
             LaunchEvent::Launched(agent) => self.stage = Stage::Staging(agent.clone()),
+            LaunchEvent::Rescinded => self.stage = Stage::NoOffer,
             LaunchEvent::Update(status) => self.update(status.state()),
             LaunchEvent::Rejected(_) | LaunchEvent::Error(_) => {}
         }
