@@ -183,7 +183,8 @@ stout::flags! {
             executor_registration_timeout: Duration = Duration::from_secs(60),
 
             /// Time to wait for executors to reregister after an agent restart. The wait is repeated as long as
-            /// some do. Must not exceed 15 seconds.
+            /// some do. Must not exceed 15 seconds. With an HTTP authenticator module or an OIDC provider, the agent adds
+            /// the 30 seconds for which an authentication can delay an executor.
             #[flag(check(within(Duration::ZERO..=REREGISTRATION_TIMEOUT_MAX)))]
             executor_reregistration_timeout: Duration = Duration::from_secs(2),
 
