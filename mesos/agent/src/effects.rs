@@ -181,22 +181,25 @@ impl AgentProcess {
             return;
         };
         cx.run(self.update_container(&container, resources), move |agent, cx, shrunk| {
-            if let Err(error) = shrunk
-                && !is_unknown(&error)
-                && !includes_queued_tasks
-            {
-                let run = agent.workload.executor_in(&container.value).map(|(_, executor)| {
-                    let executor_id = executor.info.executor_id.clone();
-                    (executor.framework_id.clone(), executor_id)
-                });
-                if let Some((framework, executor)) = run {
-                    let run = mesos_workload::RunKey { framework, executor, container };
-                    let outcome = Err(PrepareError::Shrink(chain(&error)));
-                    agent.step(cx, Input::Prepared { run, tasks: Vec::new(), outcome });
+            match shrunk {
+                Ok(_) => {}
+                Err(error) if is_unknown(&error) => {}
+                Err(error) if includes_queued_tasks => {
+                    warn!(%container, error = chain(&error), "failed to release a terminated task's resources");
                 }
+                Err(error) => agent.report_failed_shrink(cx, container, chain(&error)),
             }
             agent.updates.update(update, file);
         });
+    }
+
+    fn report_failed_shrink(&mut self, cx: &mut Context<Self>, container: ContainerId, error: String) {
+        let Some((_, executor)) = self.workload.executor_in(&container.value) else { return };
+        let framework = executor.framework_id.clone();
+        let run =
+            mesos_workload::RunKey { framework, executor: executor.info.executor_id.clone(), container };
+        let outcome = Err(PrepareError::Shrink(error));
+        self.step(cx, Input::Prepared { run, tasks: Vec::new(), outcome });
     }
 
     fn send_event(

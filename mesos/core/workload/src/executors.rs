@@ -492,6 +492,10 @@ impl Workload {
                 }
                 let executor = std::sync::Arc::make_mut(executor);
                 executor.state = ExecutorState::Terminating;
+                let name = &executor.info.executor_id;
+                out.push(Effect::Log(format!(
+                    "killing executor '{name}' of framework {id}, which did not reregister within {wait}"
+                )));
                 let message = format!("Executor did not re-register within {wait}");
                 executor.pending_termination =
                     Some(Termination::by_agent(state, Reason::ExecutorReregistrationTimeout, message));
