@@ -45,7 +45,7 @@ enum Kind {
     AgentFailure,
     /// An authorizer has denied the launch, or is unavailable. This concerns all jobs of the user.
     UserDenial,
-    /// Another job has since started as that user.
+    /// Another job has since started as that user, so the cause is something else in the revision.
     JobDenial,
 }
 
@@ -104,10 +104,19 @@ impl LaunchOutages {
         });
     }
 
+    /// Forgets what concerns only a purged job, because a later job of that name is another one.
+    pub(crate) fn forget(&mut self, job: &str) {
+        for outages in self.0.values_mut() {
+            if outages.get(job).is_some_and(|outage| outage.kind != Kind::UserDenial) {
+                outages.remove(job);
+            }
+        }
+    }
+
     fn record(&mut self, place: Place, job: &str, mut outage: Outage) {
         let outages = self.0.entry(place).or_default();
         // A repetition does not undo what a start has shown about the cause.
-        if let Some(earlier) = outages.get(job)
+        if let Some(earlier) = outages.get(job).filter(|earlier| earlier.revision == outage.revision)
             && matches!(
                 (earlier.kind, outage.kind),
                 (Kind::JobDenial, Kind::UserDenial) | (Kind::AgentFailure, Kind::Failure)
@@ -120,6 +129,10 @@ impl LaunchOutages {
 
     fn record_start(&mut self, spec: &Spec, task: &Task) {
         let passed = Place::on_the_way_to(&task.agent);
+        let on_agent =
+            self.0.get(&Place::Agent(task.agent.clone())).and_then(|outages| outages.get(&spec.name));
+        // It starts where another revision has failed, so that revision was the cause on the other agents too.
+        let is_repair = on_agent.is_some_and(|it| it.kind == Kind::Failure && it.revision != task.revision);
         for (place, outages) in &mut self.0 {
             if passed.contains(place) {
                 outages.remove(&spec.name);
@@ -130,8 +143,7 @@ impl LaunchOutages {
             } else if let Some(outage) = outages.get_mut(&spec.name).filter(|it| it.kind == Kind::Failure) {
                 if outage.revision == task.revision {
                     outage.kind = Kind::AgentFailure;
-                } else {
-                    // This revision may be the repair of the one that has failed.
+                } else if is_repair {
                     outages.remove(&spec.name);
                 }
             }

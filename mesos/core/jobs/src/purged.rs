@@ -85,6 +85,7 @@ impl Scheduler {
                 continue;
             };
             self.agenda.forget(name);
+            self.launch_outages.forget(name);
             job.purge(step.now);
             if job.is_purged_with_volumes() {
                 self.purged.watched_since = Some(step.now);

@@ -72,6 +72,40 @@ fn update_waits_while_another_job_of_the_user_is_denied() {
 }
 
 #[test]
+fn earlier_denial_of_one_job_does_not_hide_the_denial_of_its_user() {
+    for is_purged in [false, true] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply_named("other", "command = 'denied'").run(5);
+        harness.apply(&format!("command = 'one'; {DATABASE}")).run(20);
+        let before = harness.tasks();
+        if is_purged {
+            harness.try_change("other", Change::Stop { purge: true }).unwrap();
+            harness.run(5);
+        }
+        Outage::MasterDenies.begin(&mut harness);
+        harness.apply_named("other", "command = 'one'").run(5);
+
+        harness.apply(&format!("command = 'two'; {DATABASE}")).run(100);
+        assert_eq!(harness.tasks(), before, "{is_purged}");
+    }
+}
+
+#[test]
+fn start_on_one_agent_does_not_end_the_outage_of_another() {
+    let mut harness = Harness::new(&["a", "b"]);
+    let file = |command| format!("command = '{command}'; count = 3; update.parallel = 2; {DATABASE}");
+    harness.apply(&file("one")).run(20);
+    assert_eq!(harness.placement(), "a b a");
+    harness.change(Change::Scale { count: 2 }).run(20);
+    let before = harness.cluster.tasks_on("a");
+    harness.set("a", Condition::DiskFull).change(Change::Scale { count: 3 }).run(5);
+
+    harness.apply(&file("two").replace("count = 3", "count = 2")).run(100);
+    assert_eq!(harness.commands(), "one two");
+    assert_eq!(harness.cluster.tasks_on("a"), before);
+}
+
+#[test]
 fn problems_of_another_job_alone_do_not_delay_an_update() {
     for other in ["command = 'unpullable'", "command = 'denied'; user = 'games'", "command = 'denied'"] {
         let mut harness = Harness::new(&["a"]);
