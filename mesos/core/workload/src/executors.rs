@@ -227,14 +227,17 @@ impl Workload {
             // A restart would lose track of the tasks.
             PrepareError::Checkpoint(cause) => {
                 let message = format!("Failed to checkpoint the task: {cause}");
-                self.drop_queued_tasks(key, tasks, (Reason::ContainerLaunchFailed, &message), now, out);
+                let cause = (Reason::ContainerLaunchFailed, message.as_str());
+                self.drop_queued_tasks(key, tasks, cause, CheckpointPolicy::Never, now, out);
             }
             // The executor has only reconnected.
             PrepareError::Update(cause) if tasks.is_empty() => {
                 out.push(Effect::Log(format!("container {} keeps its resources: {cause}", key.container)));
             }
             PrepareError::Update(_) if has_running_tasks => {
-                self.drop_queued_tasks(key, tasks, (Reason::ContainerUpdateFailed, &message), now, out);
+                // The tasks are on disk, and would return after a restart without their final updates.
+                let cause = (Reason::ContainerUpdateFailed, message.as_str());
+                self.drop_queued_tasks(key, tasks, cause, CheckpointPolicy::SameAsExecutor, now, out);
             }
             PrepareError::Update(_) | PrepareError::Shrink(_) => {
                 let state = self.gone_state(&key.framework);
@@ -251,13 +254,14 @@ impl Workload {
         key: &RunKey,
         tasks: &[TaskId],
         (reason, message): (Reason, &str),
+        checkpoint: CheckpointPolicy,
         now: Time,
         out: &mut Vec<Effect>,
     ) {
         let details = StatusDetails { state: self.lost_state(&key.framework), reason, message };
         for id in self.with_their_groups(key, tasks) {
             let update = self.agent_update(&key.framework, Some(&key.executor), &id, details, now);
-            self.record_update(update, CheckpointPolicy::Never, out);
+            self.record_update(update, checkpoint, out);
         }
         self.stop_if_never_used(&key.framework, &key.executor.value, out);
     }

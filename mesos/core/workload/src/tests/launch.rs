@@ -223,6 +223,15 @@ fn running_task_outlasts_a_failure_to_add_resources() {
 }
 
 #[test]
+fn failure_to_add_resources_is_checkpointed_like_its_task() {
+    let mut world = World::running(framework(true), task("a", "e"));
+    world.run(framework(true), task("b", "e"));
+    let (run, tasks) = (world.run_key("e"), vec![super::world::task_id("b")]);
+    world.apply(Input::Prepared { run, tasks, outcome: Err(PrepareError::Update("no provider".into())) });
+    assert_eq!(world.summary(), ["keep b TASK_LOST"]);
+}
+
+#[test]
 fn release_of_resources_says_whether_it_also_adds_those_of_queued_tasks() {
     let mut world = World::running(aware(framework(false)), task("a", "e"));
     let includes_queued_tasks = |world: &World| match world.effects.last() {
