@@ -27,6 +27,19 @@ fn drain_respects_min_healthy_and_can_move_the_tasks_first() {
 }
 
 #[test]
+fn drain_moves_a_task_that_must_stop_first() {
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE, "update.stop_first = true"]);
+    shell.output("job apply web.toml");
+    let agent = running(&shell, "web", "agent_id").remove(0);
+
+    shell.output(&format!("maintenance drain {agent} --migrate --wait"));
+    let agents = running(&shell, "web", "agent_id");
+    assert!(agents.len() == 1 && agents[0] != agent, "{agents:?}");
+}
+
+#[test]
 fn update_that_no_agent_supports_is_refused() {
     let cluster = Cluster::separate(1, &[], &[]);
     let shell = Shell::of(&cluster);

@@ -89,6 +89,7 @@ fn describe(agent: &Agent, has_role: &dyn Fn(&str) -> bool) -> get_agents::Agent
     get_agents::Agent {
         agent_info: mesos_api::v1::AgentInfo { resources: Vec::new(), ..(*agent.info).clone() },
         active: agent.is_active(),
+        deactivated: agent.deactivation.map(|_| true),
         version: agent.version.clone(),
         pid: Some(agent.peer.pid.clone()),
         total_resources: volumes.map(|volume| volume.to_proto()).collect(),
