@@ -23,11 +23,12 @@ impl Job {
     /// Records that a task's agent is unreachable or unknown.
     pub(crate) fn lose_task(&mut self, key: Key, mut task: Task, status: &TaskStatus, now: Time) {
         self.record_exit(key, &task, status, now);
-        if task.is_stopping() {
+        let successor = &self.version_of(key).spec;
+        // The request to stop may not have reached it.
+        if task.is_stopping() && !self.must_run_alone(&task, successor) {
             return;
         }
-        let restart = self.version_of(key).spec.restart;
-        let mut delay = restart.unreachable_delay.map_or(Duration::ZERO, |delay| delay.0);
+        let mut delay = successor.restart.unreachable_delay.map_or(Duration::ZERO, |delay| delay.0);
         if status.state() == TaskState::TaskUnknown {
             // A master that has lost its registry knows no agent until it registers again.
             delay = delay.max(REREGISTRATION_TIMEOUT);

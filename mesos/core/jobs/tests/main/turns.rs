@@ -73,6 +73,32 @@ fn task_on_an_agent_that_may_be_disconnected_does_not_stop_first() {
 }
 
 #[test]
+fn successor_waits_for_a_stopping_task_on_an_unreachable_agent() {
+    let lines = "update = { stop_first = true, drain_delay = '10s', timeout = '1h' }; ports.http = 0; \
+                 restart.unreachable_delay = '10m'";
+    for has_returned in [true, false] {
+        let mut harness = started(&format!("{lines}; command = 'old'"));
+        let agent = harness.placement();
+        harness.apply(&format!("{lines}; command = 'new'")).run(5);
+        assert_eq!(harness.summary().healthy, 0);
+        harness.set(&agent, Condition::Unreachable).run(590);
+        assert_eq!(harness.commands(), "old");
+
+        if has_returned {
+            harness.set(&agent, Condition::Normal);
+            for _ in 0..30 {
+                harness.tick(&mut |harness, _| assert!(harness.tasks().len() <= 1));
+            }
+        } else {
+            harness.run(30);
+            assert_eq!(harness.commands(), "old new");
+            harness.set(&agent, Condition::Normal).run(30);
+        }
+        assert_eq!((harness.commands().as_str(), harness.state()), ("new", JobState::Running));
+    }
+}
+
+#[test]
 fn task_that_cannot_move_stays_once_its_agent_is_reactivated() {
     let mut harness = Harness::new(&["a"]);
     harness.apply("update.stop_first = true; command = 'old'").run(30);
