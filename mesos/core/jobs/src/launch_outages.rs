@@ -32,7 +32,8 @@ enum Place {
 #[derive(Debug)]
 struct Outage {
     kind: Kind,
-    revision: u64,
+    /// `None` once the job is purged, because a later job of that name uses the same numbers.
+    revision: Option<u64>,
     user: Option<String>,
     latest: Time,
 }
@@ -76,7 +77,8 @@ impl LaunchOutages {
         let is_launch = |task: &&Task| task.phase == Phase::Staging && task.id == status.task_id.value;
         let Some(task) = tasks.find(is_launch) else { return };
         let Some(spec) = job.header.spec_of(task.revision) else { return };
-        let outage = |kind| Outage { kind, revision: task.revision, user: spec.user.clone(), latest: now };
+        let outage =
+            |kind| Outage { kind, revision: Some(task.revision), user: spec.user.clone(), latest: now };
         let agent = || Place::Agent(task.agent.clone());
         if Presence::of(status) == Presence::Live {
             if task.phase_after(status) != Phase::Staging {
@@ -104,11 +106,11 @@ impl LaunchOutages {
         });
     }
 
-    /// Forgets what concerns only a purged job, because a later job of that name is another one.
+    /// Forgets what concerns only a purged job.
     pub(crate) fn forget(&mut self, job: &str) {
         for outages in self.0.values_mut() {
-            if outages.get(job).is_some_and(|outage| outage.kind != Kind::UserDenial) {
-                outages.remove(job);
+            if let Some(outage) = outages.remove(job).filter(|outage| outage.kind == Kind::UserDenial) {
+                outages.insert(job.to_owned(), Outage { revision: None, ..outage });
             }
         }
     }
@@ -132,7 +134,8 @@ impl LaunchOutages {
         let on_agent =
             self.0.get(&Place::Agent(task.agent.clone())).and_then(|outages| outages.get(&spec.name));
         // It starts where another revision has failed, so that revision was the cause on the other agents too.
-        let is_repair = on_agent.is_some_and(|it| it.kind == Kind::Failure && it.revision != task.revision);
+        let is_repair =
+            on_agent.is_some_and(|it| it.kind == Kind::Failure && it.revision != Some(task.revision));
         for (place, outages) in &mut self.0 {
             if passed.contains(place) {
                 outages.remove(&spec.name);
@@ -141,7 +144,7 @@ impl LaunchOutages {
                     outage.kind = Kind::JobDenial;
                 }
             } else if let Some(outage) = outages.get_mut(&spec.name).filter(|it| it.kind == Kind::Failure) {
-                if outage.revision == task.revision {
+                if outage.revision == Some(task.revision) {
                     outage.kind = Kind::AgentFailure;
                 } else if is_repair {
                     outages.remove(&spec.name);

@@ -73,20 +73,22 @@ fn update_waits_while_another_job_of_the_user_is_denied() {
 
 #[test]
 fn earlier_denial_of_one_job_does_not_hide_the_denial_of_its_user() {
-    for is_purged in [false, true] {
+    for steps in [&["start"][..], &["start", "purge"], &["purge", "start"]] {
         let mut harness = Harness::new(&["a"]);
         harness.apply_named("other", "command = 'denied'").run(5);
-        harness.apply(&format!("command = 'one'; {DATABASE}")).run(20);
-        let before = harness.tasks();
-        if is_purged {
-            harness.try_change("other", Change::Stop { purge: true }).unwrap();
-            harness.run(5);
+        for step in steps {
+            match *step {
+                "start" => _ = harness.apply(&format!("command = 'one'; {DATABASE}")),
+                _ => harness.try_change("other", Change::Stop { purge: true }).unwrap(),
+            }
+            harness.run(20);
         }
+        let before = harness.tasks();
         Outage::MasterDenies.begin(&mut harness);
         harness.apply_named("other", "command = 'one'").run(5);
 
         harness.apply(&format!("command = 'two'; {DATABASE}")).run(100);
-        assert_eq!(harness.tasks(), before, "{is_purged}");
+        assert_eq!(harness.tasks(), before, "{steps:?}");
     }
 }
 
