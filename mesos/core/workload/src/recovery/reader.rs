@@ -258,7 +258,7 @@ impl Reader<'_> {
         if task.info.is_none() {
             return Ok(task);
         }
-        task.records = self.updates(self.layout.task_updates(run, &task.id))?;
+        task.records = updates::of_latest_task(self.updates(self.layout.task_updates(run, &task.id))?);
         Ok(task)
     }
 }

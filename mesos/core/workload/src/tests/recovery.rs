@@ -135,6 +135,18 @@ fn runs_directory() -> PathBuf {
 }
 
 #[test]
+fn task_that_reuses_the_id_of_a_completed_one_is_recovered() {
+    let mut fixture = Fixture::running();
+    fixture.update(TaskRunning, 1, true);
+    fixture.update(mesos_api::v1::TaskState::TaskFinished, 2, true);
+    fixture.update(TaskRunning, 3, false);
+    let (world, recovered) = fixture.restart(|_| {}).unwrap();
+    assert_eq!(recovered.streams[0].1.pending(), 1);
+    let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
+    assert_eq!(executor.launched["t"].state(), TaskRunning);
+}
+
+#[test]
 fn running_task_is_recovered() {
     let mut fixture = Fixture::running();
     fixture.update(TaskRunning, 1, false);

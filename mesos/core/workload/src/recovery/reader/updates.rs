@@ -4,6 +4,7 @@
 use std::path::PathBuf;
 
 use mesos_api::internal::StatusUpdateRecord;
+use mesos_api::internal::status_update_record::Type;
 use mesos_api::protobuf;
 
 use super::{Reader, RecoveryError, corrupt, decode_error_message, invalid_data, readable};
@@ -35,6 +36,32 @@ impl Reader<'_> {
         self.found.truncate.push((path, complete as u64));
         Ok(records)
     }
+}
+
+/// Returns the records of the latest task with an ID. A framework can reuse an ID on one executor once it has
+/// acknowledged the terminal update, and the updates of both tasks are then in one file.
+pub(super) fn of_latest_task(mut records: Vec<StatusUpdateRecord>) -> Vec<StatusUpdateRecord> {
+    let mut start = 0;
+    let mut terminal_uuid = None;
+    let mut has_completed = false;
+    for (position, record) in records.iter().enumerate() {
+        match (record.r#type(), &record.update) {
+            (Type::Update, Some(update)) => {
+                if std::mem::take(&mut has_completed) {
+                    start = position;
+                    terminal_uuid = None;
+                }
+                if update.status.state().is_terminal() {
+                    terminal_uuid = terminal_uuid.or(update.uuid.as_ref());
+                }
+            }
+            (Type::Ack, _) => {
+                has_completed |= terminal_uuid.is_some() && terminal_uuid == record.uuid.as_ref()
+            }
+            _ => {}
+        }
+    }
+    records.split_off(start)
 }
 
 /// Returns the record at the start of `bytes`, if it is complete.
