@@ -70,7 +70,7 @@ pub(crate) struct KnownAgent {
     pub(crate) address: String,
     /// Whether it accepts new tasks.
     pub(crate) is_active: bool,
-    /// Whether the master cannot pass on a request to kill a task. It does not show this for a deactivated agent.
+    /// Whether the master cannot pass on a request to kill a task.
     pub(crate) is_disconnected: bool,
     pub(crate) attributes: Attributes,
 }

@@ -332,7 +332,7 @@ fn prospect_under_quota(blocker: &Blocker, placement: &Placement<'_>, now: Time)
 /// Returns what keeps a task from being killed. It would leave discovery, and its successor would wait for its end.
 fn prospect_of_kill(task: &Task, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
     let inventory = placement.inventory;
-    // A deactivated agent may be disconnected too, so its task moves only at the operator's request.
+    // The task of a deactivated agent moves only at the operator's request.
     let can_kill = |agent: &KnownAgent| agent.is_active || task.is_evicted && !agent.is_disconnected;
     if inventory.is_unsupported() {
         None

@@ -46,7 +46,8 @@ impl TaskDetail {
 
 impl Snapshot {
     /// Returns the selected frameworks with their tasks, and all agents. An agent's `total_resources` has only its
-    /// persistent volumes in the selected roles.
+    /// persistent volumes in the selected roles. Only a connected agent is `deactivated`, so that a scheduler can tell
+    /// whether a kill would reach it.
     pub fn inventory(
         &self,
         is_selected: &dyn Fn(&Framework) -> bool,
@@ -89,7 +90,7 @@ fn describe(agent: &Agent, has_role: &dyn Fn(&str) -> bool) -> get_agents::Agent
     get_agents::Agent {
         agent_info: mesos_api::v1::AgentInfo { resources: Vec::new(), ..(*agent.info).clone() },
         active: agent.is_active(),
-        deactivated: agent.deactivation.map(|_| true),
+        deactivated: (agent.is_connected() && agent.deactivation.is_some()).then_some(true),
         version: agent.version.clone(),
         pid: Some(agent.peer.pid.clone()),
         total_resources: volumes.map(|volume| volume.to_proto()).collect(),
