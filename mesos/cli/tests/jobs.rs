@@ -32,6 +32,19 @@ fn running(shell: &Shell<'_>, job: &str, field: &str) -> Vec<String> {
     instances.map(|it| it[field].as_str().unwrap().to_owned()).collect()
 }
 
+/// Starts the job `web`, which stops first. Returns its agent, and a file without which its next task is not healthy.
+fn start_job_that_cannot_restart(shell: &Shell<'_>) -> (String, String) {
+    let file = shell.scratch.file("may-start", "");
+    let command = format!("command = 'test -e {file} && touch up; exec sleep 1000'");
+    let health = format!(
+        "health = {{ command = 'test -e up || test -e {file}', interval = '200ms', grace_period = '1h' }}"
+    );
+    write(shell, "web", &[&command, &health, "update = { stop_first = true, healthy_for = '100ms' }"]);
+    shell.output("job apply web.toml");
+    std::fs::remove_file(&file).unwrap();
+    (running(shell, "web", "agent_id").remove(0), file)
+}
+
 /// Starts a job server.
 pub(crate) fn serve(shell: &Shell<'_>, port: u16, flags: &str) -> Daemon {
     let command =

@@ -174,7 +174,7 @@ impl Cluster {
 
     /// Waits until the master knows that an agent has exited. Until then it accepts the agent's earlier offers, and
     /// the tasks and operations on them are lost.
-    fn until_disconnected(&mut self, number: usize) {
+    pub(crate) fn until_disconnected(&mut self, number: usize) {
         if !self.daemon.is_running() {
             return;
         }

@@ -1,7 +1,7 @@
 //! Commands that could stop a service or lose its data.
 
-use super::{SERVICE, running, write};
-use crate::harness::{Cluster, Shell};
+use super::{SERVICE, running, start_job_that_cannot_restart, write};
+use crate::harness::{Cluster, Daemon, Shell, until};
 
 #[test]
 fn drain_respects_min_healthy_and_can_move_the_tasks_first() {
@@ -27,16 +27,41 @@ fn drain_respects_min_healthy_and_can_move_the_tasks_first() {
 }
 
 #[test]
-fn drain_moves_a_task_that_must_stop_first() {
+fn drain_waits_until_a_moved_instance_is_healthy() {
     let cluster = Cluster::local(2);
     let shell = Shell::of(&cluster);
-    write(&shell, "web", &[SERVICE, "update.stop_first = true"]);
-    shell.output("job apply web.toml");
-    let agent = running(&shell, "web", "agent_id").remove(0);
+    let (agent, file) = start_job_that_cannot_restart(&shell);
+    let command = shell.command(&format!("maintenance drain {agent} --migrate --wait"));
+    let mut drain = Daemon::spawn(shell.scratch, "drain", command);
+    until("the wait", || drain.log().contains("1 of its moved instances to become healthy").then_some(()));
+    assert!(drain.is_running());
 
-    shell.output(&format!("maintenance drain {agent} --migrate --wait"));
+    std::fs::write(file, "").unwrap();
+    assert!(drain.wait().success(), "{}", drain.log());
     let agents = running(&shell, "web", "agent_id");
     assert!(agents.len() == 1 && agents[0] != agent, "{agents:?}");
+}
+
+#[test]
+fn task_that_must_stop_first_stays_on_a_disconnected_agent() {
+    let mut cluster = Cluster::separate(1, &[], &[]);
+    let shell = Shell::of(&cluster);
+    let port = mesos_testing::free_port();
+    let _server = super::serve(&shell, port, "");
+    let server = format!("--server 127.0.0.1:{port}");
+    write(&shell, "web", &[SERVICE, "update.stop_first = true"]);
+    shell.output(&format!("job apply web.toml {server}"));
+    let job = format!("web {server}");
+    let (agent, tasks) = (running(&shell, &job, "agent_id").remove(0), running(&shell, &job, "task_id"));
+    cluster.add_agent(&[]);
+    cluster.until_agents(2);
+    cluster.agent_daemon(0).kill();
+    cluster.until_disconnected(0);
+
+    let shell = Shell::of(&cluster);
+    shell
+        .fails(&format!("maintenance drain {agent} {server} --migrate --migrate-timeout 4secs"), "timed out");
+    assert_eq!(running(&shell, &job, "task_id"), tasks);
 }
 
 #[test]

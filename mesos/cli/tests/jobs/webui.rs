@@ -113,3 +113,23 @@ fn drain_dialog_shows_the_verdict_and_needs_force() {
     browser.until("return !document.querySelector('dialog')");
     crate::harness::until("the drain", || super::running(&shell, "web", "task_id").is_empty().then_some(()));
 }
+
+#[test]
+fn drain_dialog_waits_until_a_moved_instance_is_healthy() {
+    let Some(browser) = Browser::start() else { return };
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    let (agent, file) = super::start_job_that_cannot_restart(&shell);
+    browser.open(&format!("http://{}/#/agents/{agent}", cluster.master()));
+    browser.shows("Drain…");
+    browser.run(
+        "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Drain…').click()",
+    );
+    browser.shows("web: 1 task is moved first");
+    browser.run("document.querySelector('dialog [type=submit]').click()");
+    browser.shows("waits for web to become healthy");
+
+    std::fs::write(file, "").unwrap();
+    browser.shows("is draining");
+    assert_eq!(super::running(&shell, "web", "task_id").len(), 1);
+}

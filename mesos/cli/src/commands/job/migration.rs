@@ -1,6 +1,6 @@
 //! The part of `mesos maintenance drain` that concerns jobs: what the drain would do to them, and moving them first.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
@@ -8,7 +8,7 @@ use mesos_api::v1::master::Call;
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceStatus, Interruption, Status};
+use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceState, InstanceStatus, Interruption, Status};
 use mesos_jobs::{FRAMEWORK_LABEL, Rollout};
 use serde_json::json;
 
@@ -101,12 +101,13 @@ impl Affected {
     pub(crate) async fn migrate(&mut self, limit: Duration) -> Result<()> {
         let began = Instant::now();
         let mut printed = BTreeSet::new();
+        let mut moved = BTreeMap::new();
         loop {
             let mut remaining = Vec::new();
             for job in &self.jobs {
-                if let Some(text) = self.move_job(job).await? {
-                    remaining.push(text);
-                }
+                let moved = moved.entry(job.summary.name.clone()).or_default();
+                let downtime = self.track_downtime(job, moved);
+                remaining.extend(self.move_job(job).await?.or(downtime));
             }
             if remaining.is_empty() {
                 return Ok(());
@@ -139,9 +140,23 @@ impl Affected {
         let body = json!({ "agents": self.agents }).to_string();
         let requested = self.client.post::<Rollout>(&format!("jobs/{}/migrate", encode(name)), &body).await;
         requested.with_context(|| plain(&format!("cannot move job {name} (an older job server cannot)")))?;
-        let problem = job.instances.iter().find_map(|row| row.problem.as_deref());
-        let problem = problem.map(|problem| format!(" ({problem})")).unwrap_or_default();
-        Ok(Some(plain(&format!("job {name}: moving {left} of its tasks{problem}"))))
+        Ok(Some(plain(&format!("job {name}: moving {left} of its tasks{}", problem_of(job)))))
+    }
+
+    /// Adds the instances that are healthy on the agents to `moved`, and describes those that are not yet healthy
+    /// elsewhere. A task that stops first leaves the agents before its successor starts.
+    fn track_downtime(&self, job: &Status, moved: &mut BTreeSet<u32>) -> Option<String> {
+        if job.spec.kind != Kind::Service || job.spec.is_stateful() {
+            return None;
+        }
+        let healthy = job.instances.iter().filter(|row| row.state == InstanceState::Running);
+        let (here, elsewhere): (Vec<_>, Vec<_>) = healthy.partition(|row| self.is_drained(row));
+        moved.extend(here.iter().map(|row| row.index));
+        let arrived: BTreeSet<_> = elsewhere.iter().map(|row| row.index).collect();
+        let down = moved.difference(&arrived).filter(|index| **index < job.summary.count).count();
+        let name = &job.summary.name;
+        let text = format!("job {name}: waiting for {down} of its moved instances to become healthy");
+        (down > 0).then(|| plain(&(text + &problem_of(job))))
     }
 
     async fn refresh(&mut self) -> Result<()> {
@@ -154,4 +169,10 @@ impl Affected {
         }
         Ok(())
     }
+}
+
+/// Returns the problem of an instance, as the end of a message.
+fn problem_of(job: &Status) -> String {
+    let problem = job.instances.iter().find_map(|row| row.problem.as_deref());
+    problem.map(|problem| format!(" ({problem})")).unwrap_or_default()
 }

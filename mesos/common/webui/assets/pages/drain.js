@@ -10,6 +10,7 @@ import { ask, tell } from '../parts.js';
  *   migration: 'moves' | 'waits' | 'stays', problem: ?string}} Effect
  * @typedef {{interruptions: {message: string, breaks_min_healthy: boolean, is_pinned: boolean}[], effects: Effect[],
  *   unchecked: string[]}} Verdict
+ * @typedef {{server: string, job: string, indexes: Set<number>}} Move The instances that were healthy on the agent.
  */
 
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
@@ -75,16 +76,42 @@ export async function askToDrain(agent) {
 }
 
 /**
- * Returns whether all tasks that can leave the agent have left it. It gives up when `isWanted` returns false.
+ * Adds the instances that are healthy on the agent to a move, and returns whether all of them are healthy elsewhere.
+ * A task that stops first leaves the agent before its successor starts.
+ * @type {(agent: Agent, move: Move) => Promise<boolean>}
+ */
+async function trackMove(agent, { server, job, indexes }) {
+  /** @type {import('./job.js').Status} */
+  const status = await get(`job-reads/${server}/jobs/${encodeURIComponent(job)}`).catch((error) => {
+    throw new Error(`The agent is deactivated but not drained, because ${job} cannot be checked: ${error.message}`);
+  });
+  const healthy = status.instances.filter((it) => it.state === 'running');
+  for (const { index } of healthy.filter((it) => it.agent_id === agent.id)) indexes.add(index);
+  const arrived = new Set(healthy.filter((it) => it.agent_id !== agent.id).map((it) => it.index));
+  return [...indexes].every((index) => arrived.has(index) || index >= status.summary.count);
+}
+
+/**
+ * Returns whether all tasks that can leave the agent have left it, and their successors are healthy. It gives up when
+ * `isWanted` returns false.
  * @type {(agent: Agent, report: (text: string) => void, isWanted: () => boolean) => Promise<boolean>}
  */
 async function moveJobs(agent, report, isWanted) {
   await call('DEACTIVATE_AGENT', { agent_id: { value: agent.id } });
+  /** @type {Map<string, Move>} */
+  const moves = new Map();
   while (isWanted()) {
     const { effects, unchecked } = await verdictOf(agent);
     const left = effects.filter((effect) => effect.migration !== 'stays');
-    if (left.length === 0 && unchecked.length === 0) return isWanted();
+    for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {
+      if (!moves.has(job)) moves.set(job, { server, job, indexes: new Set() });
+    }
     const names = left.map(({ job, problem }) => (problem ? `${job} (${problem})` : job));
+    for (const move of moves.values()) {
+      const hasArrived = await trackMove(agent, move);
+      if (!hasArrived && !left.some(({ job }) => job === move.job)) names.push(`${move.job} to become healthy`);
+    }
+    if (names.length === 0 && unchecked.length === 0) return isWanted();
     report(`The agent is deactivated. Keep this dialog open while it waits for ${names.join(', ') || 'the job server'}.`);
     // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
     for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {
