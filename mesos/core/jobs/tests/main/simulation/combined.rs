@@ -17,10 +17,14 @@ use rand::seq::IndexedRandom;
 pub(super) use rules::UpdateRules;
 use rules::{check_rest, release_of, status_of};
 use serde_json::Value;
+use stout::Time;
 
 use super::{Simulation, sweep};
 
 const STEPS: usize = 25;
+
+/// How long a failed launch keeps an update from stopping a task on its agent.
+const LAUNCH_OUTAGE_TIME: Duration = Duration::from_mins(10);
 
 /// The simulation, with the latest file of each job and its release.
 struct Operator<'a> {
@@ -383,6 +387,7 @@ impl Operator<'_> {
         self.simulation.repair();
         self.change("tick", Change::Stop { purge: true }, "");
         self.simulation.run(100);
+        let applied_at = self.simulation.harness.now();
         self.apply_plain_files();
         self.simulation.select_volumes();
         self.simulation.run(700);
@@ -392,7 +397,7 @@ impl Operator<'_> {
             if self.files[job].1.to_string() != release_of(&status.spec)
                 || status.summary.rollout.state == RolloutState::Failed
             {
-                self.check_failed_update(&status);
+                self.check_failed_update(&status, applied_at);
                 continue;
             }
             let rules = &self.simulation.rules;
@@ -401,8 +406,9 @@ impl Operator<'_> {
         }
     }
 
-    /// Rule I: the update of a good file fails only for lack of room, so no instances have waited for each other.
-    fn check_failed_update(&self, status: &mesos_jobs::view::Status) {
+    /// Rule I: the update of a good file fails only for lack of room or after a recent launch failure, so no instances
+    /// have waited for each other.
+    fn check_failed_update(&self, status: &mesos_jobs::view::Status, applied_at: Time) {
         let cluster = &self.simulation.harness.cluster;
         let spec = &status.spec;
         let is_roomy = |agent: &String| cluster.free(agent, &spec.role).cpus() >= Some(0.1);
@@ -413,7 +419,14 @@ impl Operator<'_> {
         let error = status.summary.rollout.error.as_deref().unwrap_or_default();
         let names_room =
             ["not enough", "quota", "kept for another", "no agent has"].iter().any(|it| error.contains(it));
-        assert!(names_room || !has_room || !is_allowed, "rule I: the update of {} fails: {error}", spec.name);
+        let outlasts_update = |(task, (state, time)): (&String, &(TaskState, Time))| {
+            task.split('.').next() == Some(&spec.name)
+                && *state == TaskState::TaskFailed
+                && *time + LAUNCH_OUTAGE_TIME >= applied_at + spec.update.timeout.0
+        };
+        let is_held_back = error.contains("launches fail") && cluster.ends.iter().any(outlasts_update);
+        let has_cause = names_room || !has_room || !is_allowed || is_held_back;
+        assert!(has_cause, "rule I: the update of {} fails: {error}", spec.name);
         if self.files[spec.name.as_str()].1.to_string() == release_of(spec) {
             let rules = &self.simulation.rules;
             let home = |index| rules.home_of(index).filter(|_| spec.is_stateful()).map(str::to_owned);
@@ -460,7 +473,7 @@ fn rules_hold_for_10_seeds() {
 
 #[test]
 fn rules_hold_for_seeds_that_found_faults() {
-    for seed in [2821, 3824, 4463, 8044] {
+    for seed in [2821, 3824, 4463, 4764, 8044] {
         sweep(seed..seed + 1, combine);
     }
 }
