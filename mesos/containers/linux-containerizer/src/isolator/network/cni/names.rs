@@ -8,6 +8,8 @@ use crate::isolation::BridgeHost;
 /// The number of servers that the C library uses, and its longest timeout.
 const SERVERS_MAX: usize = 3;
 const TIMEOUT_SECONDS_MAX: u32 = 30;
+/// An agent that exits loses the queries that it is forwarding, and only a second attempt reaches its standby.
+const ATTEMPTS_MIN: u32 = 2;
 
 /// Returns the first line of [`resolver`].
 pub(super) fn name_server(bridge: Bridge) -> String {
@@ -34,6 +36,9 @@ pub(super) fn resolver(bridge: Bridge, host: &BridgeHost, user: Option<&str>, of
     if let servers @ 2..=SERVERS_MAX = config.nameservers.len().min(SERVERS_MAX) {
         let timeout = config.timeout.saturating_mul(servers as u32).min(TIMEOUT_SECONDS_MAX);
         lines.push(format!("options timeout:{timeout}"));
+    }
+    if config.attempts < ATTEMPTS_MIN {
+        lines.push(format!("options attempts:{ATTEMPTS_MIN}"));
     }
     format!("{}{}\n", name_server(bridge), lines.join("\n"))
 }
@@ -79,6 +84,15 @@ mod tests {
         );
         host.domain_of_users = Some("u.z".to_owned());
         assert_eq!(text(&host, "search a"), "nameserver 10.5.0.1\nsearch ann.u.z a z\n");
+    }
+
+    #[test]
+    fn query_is_repeated_even_if_the_host_makes_one_attempt() {
+        let host = BridgeHost::default();
+        for (of_host, expected) in [("options rotate attempts:1", 2), ("options attempts:4", 4)] {
+            let text = resolver("10.5.0.0/24".parse().unwrap(), &host, None, of_host);
+            assert!(text.ends_with(&format!("options attempts:{expected}\n")), "{text}");
+        }
     }
 
     #[test]
