@@ -107,7 +107,7 @@ pub async fn start(node: &Node, options: Options) -> Result<(), ListenError> {
         let server = server.map_err(failed)?;
         node.run_io(async move {
             let _presence = presence;
-            server.run().await;
+            server.run_until(std::future::pending()).await;
         });
     }
     let scheme = node.tls().map_or("http", |_| "https");

@@ -1,13 +1,13 @@
 //! Receives queries over UDP and TCP.
 
 use std::io;
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Shutdown, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use mesos_discovery::dns::{self, Action, Client, Transport};
-use socket2::{Domain, Socket, Type};
+use socket2::{Domain, SockRef, Socket, Type};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -25,6 +25,8 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 const QUERY_BYTES_MAX: usize = 4096;
 /// The pause after an error such as a lack of file descriptors.
 const ERROR_DELAY: Duration = Duration::from_millis(100);
+/// How long a server that stops goes on reading the queries in its socket's queue.
+const DRAIN_TIME: Duration = Duration::from_millis(100);
 
 pub(crate) struct Server {
     datagrams: Arc<UdpSocket>,
@@ -82,12 +84,27 @@ impl Server {
         })
     }
 
-    pub(crate) async fn run(self) {
-        tokio::join!(self.serve_datagrams(), self.serve_connections());
+    /// Serves until `stop` completes, and then answers the UDP queries that it has already received.
+    pub(crate) async fn run_until(self, stop: impl Future<Output = ()>) {
+        let mut forwarded = JoinSet::new();
+        let drained = async {
+            stop.await;
+            // Linux now gives new queries to the address's other sockets, and this one can still respond.
+            // If that fails, the clients repeat their queries.
+            let _ = self.datagrams.connect(self.resolver.listener.address).await;
+            sleep(DRAIN_TIME).await;
+        };
+        tokio::select! {
+            () = self.serve_datagrams(&mut forwarded) => {}
+            () = self.serve_connections() => {}
+            () = drained => {}
+        }
+        // Closing would not be enough, because a standby also has this socket as its standard error.
+        let _ = SockRef::from(&self.connections).shutdown(Shutdown::Read);
+        while forwarded.join_next().await.is_some() {}
     }
 
-    async fn serve_datagrams(&self) {
-        let mut forwarded = JoinSet::new();
+    async fn serve_datagrams(&self, forwarded: &mut JoinSet<()>) {
         let mut buffer = vec![0; QUERY_BYTES_MAX];
         loop {
             let Ok((length, client)) = self.datagrams.recv_from(&mut buffer).await else {
@@ -180,5 +197,60 @@ impl Resolver {
             let Some(response) = response else { return Ok(()) };
             timeout(IDLE_TIMEOUT, write_message(&mut stream, &response)).await??;
         }
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::path::PathBuf;
+
+    use tokio::sync::oneshot;
+
+    use super::*;
+
+    const QUERY: &[u8] = b"\0\x07\x01\0\0\x01\0\0\0\0\0\0\x02db\x07example\0\0\x01\0\x01";
+    const RESPONSE: &[u8] = b"\0\x07\x81\0";
+
+    async fn send_query(server: SocketAddr) -> UdpSocket {
+        let client = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        client.connect(server).await.unwrap();
+        client.send(QUERY).await.unwrap();
+        client
+    }
+
+    async fn receive(socket: &UdpSocket) -> (Vec<u8>, SocketAddr) {
+        let mut message = Vec::with_capacity(QUERY_BYTES_MAX);
+        let received = timeout(Duration::from_secs(30), socket.recv_buf_from(&mut message)).await;
+        let (_, sender) = received.unwrap().unwrap();
+        (message, sender)
+    }
+
+    #[tokio::test]
+    async fn stopping_server_answers_forwarded_queries_and_leaves_new_ones_to_its_successor() {
+        let name_server = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let upstream = Upstream::of_server(name_server.local_addr().unwrap());
+        let sockets = Sockets::bind("127.0.0.1:0".parse().unwrap()).unwrap();
+        let address = sockets.datagrams.local_addr().unwrap().as_socket().unwrap();
+        let listener = Listener { address, is_container: Arc::new(|_| false) };
+        let store = Store::open(PathBuf::new()).await;
+        let server = Server::new(sockets, listener, store.into(), upstream.into(), Arc::default()).unwrap();
+        let (stop, stopped) = oneshot::channel();
+        let running = tokio::spawn(server.run_until(async { stopped.await.unwrap() }));
+
+        let client = send_query(address).await;
+        let (_, forwarder) = receive(&name_server).await;
+        let successor = UdpSocket::from_std(shared_socket(address, Type::DGRAM).unwrap().into()).unwrap();
+        stop.send(()).unwrap();
+        tokio::task::yield_now().await;
+        sleep(2 * DRAIN_TIME).await;
+
+        // The kernel chooses a socket by the client's port.
+        for _ in 0..20 {
+            send_query(address).await;
+            assert_eq!(receive(&successor).await.0, QUERY);
+        }
+        name_server.send_to(RESPONSE, forwarder).await.unwrap();
+        assert_eq!(receive(&client).await.0, RESPONSE);
+        running.await.unwrap();
     }
 }

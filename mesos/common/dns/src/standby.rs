@@ -1,6 +1,6 @@
 //! A process that answers the containers while their agent is down.
 //!
-//! It inherits the agent's sockets, so no query is lost in between, and does nothing while that agent runs.
+//! It inherits the agent's sockets, so new queries wait for it, and does nothing while that agent runs.
 //! It exits once the next agent of any release listens, no agent of its bridge has containers, or its time is up.
 
 use std::ffi::OsString;
@@ -28,7 +28,8 @@ use crate::upstream::Upstream;
 pub const STANDBY_ARGUMENT: &str = "--dns-standby";
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
-const DRAIN_TIME: Duration = Duration::from_millis(100);
+/// The remote address of an unconnected socket in `/proc/net/udp`.
+const NO_PEER: &str = "00000000:0000";
 
 /// How to start the standby.
 pub struct Standby {
@@ -114,18 +115,21 @@ async fn serve(settings: Settings) -> io::Result<()> {
     let address = *own.first().ok_or(io::ErrorKind::InvalidInput)?;
     let listener = Listener { address, is_container: Arc::new(move |client| subnet.contains(client)) };
     let (store, upstream) = (Store::open(copy.clone()).await, Upstream::new(resolver_file, own));
-    tokio::spawn(Server::new(sockets, listener, store.into(), upstream.into(), Arc::default())?.run());
+    let server = Server::new(sockets, listener, store.into(), upstream.into(), Arc::default())?;
     // Of two standbys, which take each other for an agent, only the one with this lock exits.
     let turn = File::create(copy.with_extension("lock"))?;
     let started = Instant::now();
-    loop {
-        let is_first = turn.try_lock().is_ok();
-        sleep(CHECK_INTERVAL).await;
-        if is_first && count_sockets(address) > 1 || !has_containers() || started.elapsed() > lifetime {
-            sleep(DRAIN_TIME).await;
-            return Ok(());
+    let unneeded = async {
+        loop {
+            let is_first = turn.try_lock().is_ok();
+            sleep(CHECK_INTERVAL).await;
+            if is_first && count_sockets(address) > 1 || !has_containers() || started.elapsed() > lifetime {
+                break;
+            }
         }
-    }
+    };
+    server.run_until(unneeded).await;
+    Ok(())
 }
 
 /// Returns the directory with a link to the containers of each agent on a bridge.
@@ -133,10 +137,11 @@ fn containers_of_all(subnet: Bridge) -> PathBuf {
     format!("/run/cni/{}/agents", subnet.device()).into()
 }
 
-/// Returns the number of UDP sockets that are bound to an IPv4 address.
+/// Returns the number of UDP sockets that receive queries on an IPv4 address. That of a server which is stopping
+/// has a peer.
 fn count_sockets(address: SocketAddr) -> usize {
     let SocketAddr::V4(address) = address else { return 0 };
     let local = format!("{:08X}:{:04X}", u32::from_ne_bytes(address.ip().octets()), address.port());
     let table = std::fs::read_to_string("/proc/net/udp").unwrap_or_default();
-    table.lines().filter(|line| line.split_whitespace().nth(1) == Some(&local)).count()
+    table.lines().filter(|line| line.split_whitespace().skip(1).take(2).eq([&local, NO_PEER])).count()
 }

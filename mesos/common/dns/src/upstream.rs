@@ -42,6 +42,14 @@ impl Upstream {
         Self { file, own, settings: Mutex::default(), silent_since: parking_lot::Mutex::default() }
     }
 
+    /// Uses a server on any port, which `resolv.conf` cannot name.
+    #[cfg(all(test, target_os = "linux"))]
+    pub(crate) fn of_server(server: SocketAddr) -> Self {
+        let timeout = Duration::from_hours(1);
+        let settings = (Instant::now() + timeout, Settings { servers: vec![server], timeout });
+        Self { settings: Mutex::new(Some(settings)), ..Self::new(PathBuf::new(), Vec::new()) }
+    }
+
     /// Returns the first response that is no failure, or else the last one.
     pub(crate) async fn forward(&self, query: &[u8], transport: Transport) -> Option<Vec<u8>> {
         self.ask_in_turn(self.settings().await, query, transport).await
