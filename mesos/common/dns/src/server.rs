@@ -84,9 +84,10 @@ impl Server {
         })
     }
 
-    /// Serves until `stop` completes, and then answers the UDP queries that it has already received.
+    /// Serves until `stop` completes, and then answers the queries that it has already received.
     pub(crate) async fn run_until(self, stop: impl Future<Output = ()>) {
         let mut forwarded = JoinSet::new();
+        let mut connections = JoinSet::new();
         let drained = async {
             stop.await;
             // Linux now gives new queries to the address's other sockets, and this one can still respond.
@@ -96,12 +97,14 @@ impl Server {
         };
         tokio::select! {
             () = self.serve_datagrams(&mut forwarded) => {}
-            () = self.serve_connections() => {}
+            () = self.serve_connections(&mut connections) => {}
             () = drained => {}
         }
         // Closing would not be enough, because a standby also has this socket as its standard error.
         let _ = SockRef::from(&self.connections).shutdown(Shutdown::Read);
-        while forwarded.join_next().await.is_some() {}
+        forwarded.join_all().await;
+        // A client could keep its connection forever.
+        let _ = timeout(IDLE_TIMEOUT, connections.join_all()).await;
     }
 
     async fn serve_datagrams(&self, forwarded: &mut JoinSet<()>) {
@@ -142,8 +145,7 @@ impl Server {
         }
     }
 
-    async fn serve_connections(&self) {
-        let mut connections = JoinSet::new();
+    async fn serve_connections(&self, connections: &mut JoinSet<io::Result<()>>) {
         loop {
             let Ok((stream, client)) = self.connections.accept().await else {
                 sleep(ERROR_DELAY).await;
@@ -225,11 +227,18 @@ mod tests {
         (message, sender)
     }
 
+    /// Sends only a header, which the server rejects without a name server.
+    async fn assert_answers(connection: &mut TcpStream) {
+        write_message(connection, &QUERY[..12]).await.unwrap();
+        assert_eq!(read_message(connection).await.unwrap()[..2], QUERY[..2]);
+    }
+
     #[tokio::test]
     async fn stopping_server_answers_forwarded_queries_and_leaves_new_ones_to_its_successor() {
         let name_server = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let upstream = Upstream::of_server(name_server.local_addr().unwrap());
         let sockets = Sockets::bind("127.0.0.1:0".parse().unwrap()).unwrap();
+        let tcp_address = sockets.connections.local_addr().unwrap().as_socket().unwrap();
         let address = sockets.datagrams.local_addr().unwrap().as_socket().unwrap();
         let listener = Listener { address, is_container: Arc::new(|_| false) };
         let store = Store::open(PathBuf::new()).await;
@@ -237,6 +246,8 @@ mod tests {
         let (stop, stopped) = oneshot::channel();
         let running = tokio::spawn(server.run_until(async { stopped.await.unwrap() }));
 
+        let mut connection = TcpStream::connect(tcp_address).await.unwrap();
+        assert_answers(&mut connection).await;
         let client = send_query(address).await;
         let (_, forwarder) = receive(&name_server).await;
         let successor = UdpSocket::from_std(shared_socket(address, Type::DGRAM).unwrap().into()).unwrap();
@@ -251,6 +262,8 @@ mod tests {
         }
         name_server.send_to(RESPONSE, forwarder).await.unwrap();
         assert_eq!(receive(&client).await.0, RESPONSE);
+        assert_answers(&mut connection).await;
+        drop(connection);
         running.await.unwrap();
     }
 }
