@@ -45,6 +45,15 @@ pub(crate) fn write_files(files: &[File]) -> io::Result<()> {
     Ok(())
 }
 
+/// Like [`write_files`], for a run that may have had tasks with the same IDs. Their terminal updates would make the new
+/// tasks look completed after a restart.
+pub(crate) fn write_task_files(files: &[File]) -> io::Result<()> {
+    for updates in files.iter().filter(|file| file.path.exists()).filter_map(records::updates_of) {
+        stout::fs::remove_file(&updates)?;
+    }
+    write_files(files)
+}
+
 /// Durably appends a record to a file, either completely or not at all.
 ///
 /// # Errors
@@ -221,6 +230,21 @@ impl Disk for StdDisk {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn task_that_reuses_an_id_starts_without_updates() {
+        let directory = tempfile::tempdir().unwrap();
+        let task = [File { path: directory.path().join("t/task.info"), content: b"task".to_vec() }];
+        let updates = directory.path().join("t/task.updates");
+        // A kill can overtake the first checkpoint.
+        append_record(&updates, b"killed").unwrap();
+        write_task_files(&task).unwrap();
+        assert_eq!(fs::read(&updates).unwrap(), b"killed");
+
+        write_task_files(&task).unwrap();
+        assert!(!updates.exists());
+        assert_eq!(fs::read(&task[0].path).unwrap(), b"task");
+    }
 
     #[test]
     fn records_are_appended_and_a_write_error_names_the_file() {

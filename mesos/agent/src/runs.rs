@@ -59,7 +59,7 @@ impl AgentProcess {
             RunJob::Launch(launch) => self.launch(cx, *launch, key),
             RunJob::Files { files, .. } => self.write_with_retry(cx, key, files),
             RunJob::Prepare { run, files, resources, tasks } => {
-                let work = move || disk::write_files(&files);
+                let work = move || disk::write_task_files(&files);
                 cx.run_blocking(work, move |agent, cx, written| match (written, resources) {
                     (Err(error), _) => {
                         let outcome = Err(PrepareError::Checkpoint(chain(&error)));

@@ -7,6 +7,9 @@ use mesos_api::v1::{self, resource::disk_info::source};
 use mesos_resources::Resource;
 use stout::path::Style;
 
+pub(crate) const TASK_INFO: &str = "task.info";
+pub(crate) const TASK_UPDATES: &str = "task.updates";
+
 /// The maximum length of an ID that is used as a directory name.
 pub const ID_BYTES_MAX: usize = 255;
 
@@ -223,12 +226,12 @@ impl Layout {
 
     /// Returns the file with the `Task`.
     pub fn task_info(&self, id: RunId<'_>, task: &str) -> PathBuf {
-        self.tasks(id).join(&*escape(task)).join("task.info")
+        self.tasks(id).join(&*escape(task)).join(TASK_INFO)
     }
 
     /// Returns the file with a task's status updates and acknowledgements.
     pub fn task_updates(&self, id: RunId<'_>, task: &str) -> PathBuf {
-        self.tasks(id).join(&*escape(task)).join("task.updates")
+        self.tasks(id).join(&*escape(task)).join(TASK_UPDATES)
     }
 
     /// Returns the sandbox of a standalone container.

@@ -7,7 +7,8 @@ use mesos_api::v1::{AgentInfo, Resource, Task};
 use mesos_resources::Resources;
 use mesos_updates::record;
 
-use crate::{Executor, Framework, Layout, Link, Options, paths::RunId};
+use crate::paths::{RunId, TASK_INFO, TASK_UPDATES};
+use crate::{Executor, Framework, Layout, Link, Options};
 
 /// A file path and the content to replace the file with.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -69,6 +70,11 @@ pub fn executor(layout: &Layout, agent: &str, executor: &Executor) -> Vec<File> 
 /// Returns the checkpoint of a task.
 pub fn task(layout: &Layout, run: RunId<'_>, task: &Task) -> File {
     File::new(layout.task_info(run, &task.task_id.value), record::encode(task))
+}
+
+/// Returns the file with the status updates of a task, if `file` is the checkpoint of a task.
+pub fn updates_of(file: &File) -> Option<PathBuf> {
+    file.path.ends_with(TASK_INFO).then(|| file.path.with_file_name(TASK_UPDATES))
 }
 
 /// Returns the checkpoint that records how to reach an executor after an agent restart.

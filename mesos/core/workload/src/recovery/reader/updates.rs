@@ -39,7 +39,7 @@ impl Reader<'_> {
 }
 
 /// Returns the records of the latest task with an ID. A framework can reuse an ID on one executor once it has
-/// acknowledged the terminal update, and the updates of both tasks are then in one file.
+/// acknowledged the terminal update, and an agent before release 0.1.3 kept the updates of both tasks in one file.
 pub(super) fn of_latest_task(mut records: Vec<StatusUpdateRecord>) -> Vec<StatusUpdateRecord> {
     let mut start = 0;
     let mut terminal_uuid = None;
