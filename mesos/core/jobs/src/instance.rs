@@ -296,6 +296,17 @@ impl Instance {
         self.wait = Wait::Nothing;
     }
 
+    /// Like [`stop_all`](Self::stop_all), but a later task of this instance still waits for the missing ones.
+    pub(crate) fn stop_all_and_await_missing(&mut self, reason: StopReason, step: &mut Step) {
+        self.stop(|_| true, reason, step);
+        if !step.is_holding {
+            for task in self.all_tasks_mut().filter(|task| !task.is_stopping()) {
+                task.edit().phase = Phase::Killing;
+            }
+        }
+        self.wait = Wait::Nothing;
+    }
+
     pub(crate) fn forget_missing_tasks(&mut self) {
         if !self.missing.is_empty() {
             self.edit().missing.clear();

@@ -169,10 +169,13 @@ impl Job {
         }
     }
 
-    /// Removes the selected instances unless they have a task or a volume.
+    /// Removes the selected instances unless they have a task or a volume, or must wait for a missing task.
     pub(crate) fn remove_instances(&mut self, is_selected: impl Fn(Key) -> bool) {
+        let awaiting = self.awaiting_exclusive_tasks();
         self.instances.remove_if(|key, instance| {
-            instance.tasks.is_empty() && !instance.remembers_volumes() && is_selected(key)
+            let is_needed =
+                !instance.tasks.is_empty() || instance.remembers_volumes() || awaiting.contains(&key);
+            !is_needed && is_selected(key)
         });
     }
 

@@ -1,10 +1,12 @@
 //! Tasks on agents that the master cannot reach. Such a task may still be running, and may return.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use mesos_api::v1::{TaskState, TaskStatus};
 use stout::Time;
 
+use crate::header::Goal;
 use crate::instance::{Key, MissingTask, Outcome, Wait};
 use crate::job::Job;
 use crate::run::Run;
@@ -39,6 +41,19 @@ impl Job {
             instance.edit().missing.remove(0);
         }
         instance.edit().missing.push(MissingTask { task, replace_after: Some(delay) });
+    }
+
+    /// Returns the instances of a service that wait for a missing task which must run alone. They go on waiting when
+    /// they are stopped, because they may be started again. Only a purge ends that early.
+    pub(crate) fn awaiting_exclusive_tasks(&self) -> BTreeSet<Key> {
+        if !self.is_service() || self.header.goal == Goal::Remove {
+            return BTreeSet::new();
+        }
+        let is_awaited = |missing: &MissingTask| {
+            missing.replace_after.is_some() && self.must_run_alone(&missing.task, self.spec())
+        };
+        let awaiting = self.instances.iter().filter(|(_, instance)| instance.missing.iter().any(is_awaited));
+        awaiting.map(|(key, _)| *key).collect()
     }
 
     /// Treats the tasks about which a new master has been silent for too long as unreachable.

@@ -122,6 +122,7 @@ impl Job {
             Extent::Count(_) => self.wanted_instances().filter(|instance| !pass.is_covered(instance)).count(),
             Extent::EachAgent => 0,
         };
+        let awaiting = self.awaiting_exclusive_tasks();
         let mut stand_ins = Vec::new();
         for (key, instance) in self.instances.iter_mut() {
             if extent.standing(*key, instance) != Standing::Surplus {
@@ -134,6 +135,8 @@ impl Job {
                 if pass.is_subscribed && instance.is_serving() {
                     stand_ins.push(*key);
                 }
+            } else if awaiting.contains(key) {
+                instance.stop_all_and_await_missing(StopReason::Unwanted, step);
             } else {
                 instance.stop_all(StopReason::Unwanted, step);
             }

@@ -1,7 +1,7 @@
 //! Updates while checks fail, and updates that stop first or edit files.
 
 use mesos_api::v1::{TaskState, TaskStatus};
-use mesos_jobs::view::JobState;
+use mesos_jobs::view::{InstanceState, JobState};
 use mesos_jobs::{Change, Event, RolloutState, Volumes};
 use mesos_task_options::messages::OWN_INSTANCES;
 
@@ -96,6 +96,56 @@ fn successor_waits_for_a_stopping_task_on_an_unreachable_agent() {
         }
         assert_eq!((harness.commands().as_str(), harness.state()), ("new", JobState::Running));
     }
+}
+
+const PATIENT: &str = "update = { stop_first = true, drain_delay = '10s', timeout = '1h' }; ports.http = 0; \
+                       restart.unreachable_delay = '10m'; command = 'a'";
+
+/// Returns a job that was stopped before or after its agent became unreachable, and that agent.
+fn stopped_with_a_missing_task(stop: Change, is_lost_first: bool) -> (Harness, String) {
+    let mut harness = started(PATIENT);
+    let agent = harness.placement();
+    if is_lost_first {
+        harness.set(&agent, Condition::Unreachable).run(5);
+        harness.change(stop).run(5);
+    } else {
+        harness.change(stop).run(5);
+        harness.set(&agent, Condition::Unreachable).run(5);
+    }
+    (harness, agent)
+}
+
+#[test]
+fn instance_that_is_started_again_waits_for_its_unreachable_task() {
+    for is_lost_first in [true, false] {
+        for stop in [Change::Stop { purge: false }, Change::Scale { count: 0 }] {
+            let (mut harness, agent) = stopped_with_a_missing_task(stop, is_lost_first);
+            assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+            assert!(harness.reason().contains("its agent is unreachable"), "{}", harness.reason());
+            harness.fail_over(1).run(5);
+            harness.apply(PATIENT).run(500);
+            assert_eq!(harness.launches().len(), 1);
+
+            harness.set(&agent, Condition::Normal);
+            for _ in 0..40 {
+                harness.tick(&mut |harness, _| assert!(harness.tasks().len() <= 1));
+            }
+            assert_eq!((harness.launches().len(), harness.state()), (2, JobState::Running));
+        }
+    }
+}
+
+#[test]
+fn wait_of_a_stopped_instance_ends_after_the_delay_or_a_purge() {
+    let (mut harness, agent) = stopped_with_a_missing_task(Change::Stop { purge: false }, true);
+    harness.run(600);
+    assert_eq!(harness.status().instances[0].state, InstanceState::Stopped);
+    harness.set(&agent, Condition::Normal).run(30);
+    assert!(harness.tasks().is_empty());
+
+    let (mut harness, _) = stopped_with_a_missing_task(Change::Stop { purge: true }, true);
+    harness.apply(PATIENT).run(30);
+    assert_eq!(harness.state(), JobState::Running);
 }
 
 #[test]
