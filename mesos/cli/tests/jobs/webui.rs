@@ -120,14 +120,18 @@ fn drain_dialog_waits_until_a_moved_instance_is_healthy() {
     let cluster = Cluster::local(2);
     let shell = Shell::of(&cluster);
     let (agent, file) = super::start_job_that_cannot_restart(&shell);
-    browser.open(&format!("http://{}/#/agents/{agent}", cluster.master()));
-    browser.shows("Drain…");
-    browser.run(
-        "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Drain…').click()",
-    );
-    browser.shows("web: 1 task is moved first");
-    browser.run("document.querySelector('dialog [type=submit]').click()");
-    browser.shows("waits for web to become healthy");
+    // The second dialog finds the agent empty.
+    for verdict in ["web: 1 task is moved first", "web has not finished moving"] {
+        browser.open("about:blank");
+        browser.open(&format!("http://{}/#/agents/{agent}", cluster.master()));
+        browser.shows("Drain…");
+        browser.run(
+            "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Drain…').click()",
+        );
+        browser.shows(verdict);
+        browser.run("document.querySelector('dialog [type=submit]').click()");
+        browser.shows("waits for web to become healthy");
+    }
 
     std::fs::write(file, "").unwrap();
     browser.shows("is draining");

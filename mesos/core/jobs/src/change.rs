@@ -8,13 +8,13 @@ use stout::Time;
 use crate::admission::Permission;
 use crate::error::Error;
 use crate::header::Goal;
-use crate::instance::{Instance, Key};
+use crate::instance::Key;
 use crate::inventory::{Inventory, Scope};
 use crate::job::Job;
 use crate::rollout::Rollout;
 use crate::run::Parameters;
 use crate::scheduler::Scheduler;
-use crate::spec::{Kind, Spec};
+use crate::spec::Spec;
 use crate::versions::Tasks;
 use crate::volumes::Home;
 
@@ -268,19 +268,6 @@ impl Job {
             instance.edit().pin = None;
             instance.edit().room = None;
             instance.edit().ambiguous_on.clear();
-        }
-    }
-
-    /// Makes a service's tasks on the selected agents move, unless their volumes are there.
-    pub(crate) fn evict(&mut self, is_selected: impl Fn(&str) -> bool, now: Time) {
-        if self.spec().kind != Kind::Service {
-            return;
-        }
-        for task in self.instances.values_mut().flat_map(Instance::tasks_mut) {
-            if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
-                task.edit().is_evicted = true;
-                self.due = now;
-            }
         }
     }
 }

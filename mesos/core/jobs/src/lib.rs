@@ -12,6 +12,7 @@
 //! | `update`, `missing` | what follows from a task's status |
 //! | `service`, `batch`, `rollout` | which instances need a task, which tasks stop, and whether a change has succeeded |
 //! | `system`, `canaries`, `turns` | which instances a system job has, and which get a new version first |
+//! | `moves` | which tasks leave their agents, and when a migration has finished |
 //! | `placement`, `volumes`, `support`, `fit` | where a task starts |
 //! | `stop_first`, `quota`, `launch_outages` | whether an old task stops before its successor starts |
 //! | `room`, `precedence` | which instance gets the free resources |
@@ -66,6 +67,7 @@ mod launch;
 mod launch_failures;
 mod launch_outages;
 mod missing;
+mod moves;
 mod offers;
 mod peers;
 mod placement;

@@ -64,6 +64,7 @@ impl Job {
         if !is_system {
             self.remove_instances(|key| key.index >= pass.spec.count);
         }
+        self.finish_moves(step);
         self.forget_old_failures(&passes, step);
         if self.header.canaries.is_some() && self.count() > 0 {
             if self.updated().all(|(_, it)| pass.has_current_task_that_served(it, pass.observation)) {

@@ -1,5 +1,6 @@
 //! `/drain-verdict`: asks the job servers what a drain would do, for the web UI, which can reach only the master.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -20,9 +21,11 @@ const RESPONSE_BYTES_MAX: usize = 1 << 20;
 struct Verdict {
     interruptions: Vec<Value>,
     effects: Vec<Map<String, Value>>,
+    moves: Vec<Value>,
 }
 
-/// Asks the trusted servers that have a task on the agent. The others are listed as unchecked.
+/// Asks the trusted servers that have a task on the agent. The others are listed as unchecked. For a deactivated
+/// agent, it asks all trusted servers, because their instances may be on the way to another.
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
@@ -32,10 +35,14 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let agent =
         agent.ok_or_else(|| Response::not_found().with_text(format!("No agent '{id}' is registered")))?;
     let visibility = gate::visibility(&master, &request).await?;
-    let users = agent.tasks.keys().filter_map(|framework| view.snapshot.framework(framework));
+    let servers = trusted(master.node(), &view, &visibility);
+    let mut users: BTreeSet<_> = agent.tasks.keys().collect();
+    if agent.deactivation.is_some() {
+        users.extend(servers.iter().map(|server| &server.framework));
+    }
+    let users = users.into_iter().filter_map(|framework| view.snapshot.framework(framework));
     let users: Vec<_> =
         users.filter(|it| is_job_server(&it.info, None) && visibility.framework(&it.info)).collect();
-    let servers = trusted(master.node(), &view, &visibility);
     let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
     let clock = master.node().clock();
     let asked = users.iter().map(|framework| async {
@@ -46,19 +53,29 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let verdicts = join_all(asked).await;
     let mut interruptions = Vec::new();
     let mut effects = Vec::new();
+    let mut moves = Vec::new();
+    let mut checked = Vec::new();
     let mut unchecked = Vec::new();
     for (framework, verdict) in users.iter().zip(verdicts) {
         let Some((address, verdict)) = verdict else {
             unchecked.push(&framework.info.name);
             continue;
         };
+        checked.push(&framework.info.name);
+        moves.extend(verdict.moves);
         interruptions.extend(verdict.interruptions);
         for mut effect in verdict.effects {
             effect.insert("server".to_owned(), address.to_string().into());
             effects.push(effect);
         }
     }
-    let body = json!({ "interruptions": interruptions, "effects": effects, "unchecked": unchecked });
+    let body = json!({
+        "interruptions": interruptions,
+        "effects": effects,
+        "moves": moves,
+        "checked": checked,
+        "unchecked": unchecked,
+    });
     Ok(Response::json(body.to_string()))
 }
 

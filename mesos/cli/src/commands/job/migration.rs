@@ -1,6 +1,6 @@
 //! The part of `mesos maintenance drain` that concerns jobs: what the drain would do to them, and moving them first.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
@@ -8,7 +8,7 @@ use mesos_api::v1::master::Call;
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceState, InstanceStatus, Interruption, Status};
+use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceStatus, Interruption, Move, Status};
 use mesos_jobs::{FRAMEWORK_LABEL, Rollout};
 use serde_json::json;
 
@@ -21,6 +21,8 @@ use crate::output::{note, plain};
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The longest list of agents that is sent in a URL.
 const QUERY_BYTES_MAX: usize = 8000;
+/// A number of agent IDs that fit into it.
+const AGENTS_PER_QUERY: usize = 100;
 
 /// Returns the frameworks that claim to be job servers.
 pub(crate) async fn job_frameworks(master: &Api) -> Result<BTreeSet<FrameworkId>> {
@@ -72,11 +74,31 @@ impl Affected {
                 Err(error) => return Err(error),
             }
         }
-        Ok(Some(Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs }))
+        Ok(Some(Self::new(client, agents, jobs)))
     }
 
-    fn is_drained(&self, row: &InstanceStatus) -> bool {
-        row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
+    /// Returns a way to wait for the instances that have already left the agents, or `None` without a job server.
+    pub(crate) async fn without_tasks(
+        master: &Api,
+        servers: &Addresses,
+        login: &Master,
+        agents: &[AgentId],
+    ) -> Result<Option<Self>> {
+        if job_frameworks(master).await?.is_empty() {
+            return Ok(None);
+        }
+        Ok(Some(Self::new(Client::at(servers, login).await?, agents, Vec::new())))
+    }
+
+    fn new(client: Client, agents: &[AgentId], jobs: Vec<Status>) -> Self {
+        Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs }
+    }
+
+    fn tasks_left(&self, job: &Status) -> usize {
+        let is_drained = |row: &&InstanceStatus| {
+            row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
+        };
+        job.instances.iter().filter(is_drained).count()
     }
 
     pub(crate) fn effects(&self) -> Vec<DrainEffect> {
@@ -85,30 +107,34 @@ impl Affected {
 
     /// Returns the services that killing the agents' tasks now would interrupt.
     pub(crate) async fn interruptions(&self) -> Result<Vec<Interruption>> {
-        let path = format!("drain?agents={}", encode(&self.agents.join(",")));
-        if path.len() <= QUERY_BYTES_MAX {
-            match self.client.get::<DrainVerdict>(&path).await {
-                Ok(verdict) => return Ok(verdict.interruptions),
-                // A server before release 0.1.3 gives no verdict.
-                Err(error) if error.is::<NotFound>() => {}
-                Err(error) => return Err(error),
-            }
+        Ok(match self.verdict(&self.agents).await? {
+            Some(verdict) => verdict.interruptions,
+            None => self.jobs.iter().filter_map(|job| job.interruption(&self.agents)).collect(),
+        })
+    }
+
+    /// Returns `None` for too many agents, and for a server before release 0.1.3.
+    async fn verdict(&self, agents: &[String]) -> Result<Option<DrainVerdict>> {
+        let path = format!("drain?agents={}", encode(&agents.join(",")));
+        if path.len() > QUERY_BYTES_MAX {
+            return Ok(None);
         }
-        Ok(self.jobs.iter().filter_map(|job| job.interruption(&self.agents)).collect())
+        match self.client.get(&path).await {
+            Err(error) if error.is::<NotFound>() => Ok(None),
+            verdict => verdict.map(Some),
+        }
     }
 
     /// Moves the services without volumes off the agents, which must be deactivated, and waits for their batch tasks.
     pub(crate) async fn migrate(&mut self, limit: Duration) -> Result<()> {
         let began = Instant::now();
         let mut printed = BTreeSet::new();
-        let mut moved = BTreeMap::new();
         loop {
             let mut remaining = Vec::new();
             for job in &self.jobs {
-                let moved = moved.entry(job.summary.name.clone()).or_default();
-                let downtime = self.track_downtime(job, moved);
-                remaining.extend(self.move_job(job).await?.or(downtime));
+                remaining.extend(self.move_job(job).await?);
             }
+            remaining.extend(self.unfinished_moves().await?);
             if remaining.is_empty() {
                 return Ok(());
             }
@@ -128,7 +154,7 @@ impl Affected {
     /// Requests a job's move, and describes what is left to wait for.
     async fn move_job(&self, job: &Status) -> Result<Option<String>> {
         let name = &job.summary.name;
-        let left = job.instances.iter().filter(|row| self.is_drained(row)).count();
+        let left = self.tasks_left(job);
         let is_service = job.spec.kind == Kind::Service;
         if left == 0 || is_service && job.spec.is_stateful() || job.spec.kind == Kind::System {
             return Ok(None);
@@ -140,23 +166,25 @@ impl Affected {
         let body = json!({ "agents": self.agents }).to_string();
         let requested = self.client.post::<Rollout>(&format!("jobs/{}/migrate", encode(name)), &body).await;
         requested.with_context(|| plain(&format!("cannot move job {name} (an older job server cannot)")))?;
-        Ok(Some(plain(&format!("job {name}: moving {left} of its tasks{}", problem_of(job)))))
+        Ok(Some(plain(&format!(
+            "job {name}: moving {left} of its tasks{}",
+            in_parentheses(job.first_problem())
+        ))))
     }
 
-    /// Adds the instances that are healthy on the agents to `moved`, and describes those that are not yet healthy
-    /// elsewhere. A task that stops first leaves the agents before its successor starts.
-    fn track_downtime(&self, job: &Status, moved: &mut BTreeSet<u32>) -> Option<String> {
-        if job.spec.kind != Kind::Service || job.spec.is_stateful() {
-            return None;
+    /// Describes the services that have left the agents, but are not yet healthy elsewhere.
+    async fn unfinished_moves(&self) -> Result<Vec<String>> {
+        let present = self.jobs.iter().filter(|job| self.tasks_left(job) > 0 && !job.spec.is_stateful());
+        let present: BTreeSet<_> = present.map(|job| &job.summary.name).collect();
+        let mut moves = Vec::new();
+        for agents in self.agents.chunks(AGENTS_PER_QUERY) {
+            moves.extend(self.verdict(agents).await?.unwrap_or_default().moves);
         }
-        let healthy = job.instances.iter().filter(|row| row.state == InstanceState::Running);
-        let (here, elsewhere): (Vec<_>, Vec<_>) = healthy.partition(|row| self.is_drained(row));
-        moved.extend(here.iter().map(|row| row.index));
-        let arrived: BTreeSet<_> = elsewhere.iter().map(|row| row.index).collect();
-        let down = moved.difference(&arrived).filter(|index| **index < job.summary.count).count();
-        let name = &job.summary.name;
-        let text = format!("job {name}: waiting for {down} of its moved instances to become healthy");
-        (down > 0).then(|| plain(&(text + &problem_of(job))))
+        let describe = |Move { job, instances, problem }| {
+            let text = format!("job {job}: waiting for {instances} of its moved instances to become healthy");
+            plain(&(text + &in_parentheses(problem)))
+        };
+        Ok(moves.into_iter().filter(|it| !present.contains(&it.job)).map(describe).collect())
     }
 
     async fn refresh(&mut self) -> Result<()> {
@@ -171,8 +199,7 @@ impl Affected {
     }
 }
 
-/// Returns the problem of an instance, as the end of a message.
-fn problem_of(job: &Status) -> String {
-    let problem = job.instances.iter().find_map(|row| row.problem.as_deref());
+/// Returns a problem as the end of a message.
+fn in_parentheses(problem: Option<String>) -> String {
     problem.map(|problem| format!(" ({problem})")).unwrap_or_default()
 }

@@ -125,10 +125,15 @@ async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow:
     let mut unavoidable = interruptions(master, agents, args).await?;
     unavoidable.retain(|interruption| interruption.is_pinned && !args.force);
     check(&unavoidable, PINNED)?;
+    let may_be_repeated = may_have_begun_migration(master, agents).await?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
     // More tasks may have been launched until now.
     let migrated = async {
-        match affected_jobs(master, agents, args).await? {
+        let mut affected = affected_jobs(master, agents, args).await?;
+        if affected.is_none() && may_be_repeated {
+            affected = Affected::without_tasks(master, &args.job_servers, &args.what.master, agents).await?;
+        }
+        match affected {
             Some(mut affected) => affected.migrate(args.migrate_timeout).await,
             None => Ok(()),
         }
@@ -136,6 +141,13 @@ async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow:
     migrated.await.context(
         "the agents are deactivated but not drained; repeat the command, or run 'mesos maintenance reactivate'",
     )
+}
+
+/// Returns whether one of the agents is deactivated but not drained, as a migration leaves it if it is interrupted.
+async fn may_have_begun_migration(master: &Api, drained: &[AgentId]) -> anyhow::Result<bool> {
+    let is_selected = |agent: &&Agent| agent.agent_info.id.as_ref().is_some_and(|id| drained.contains(id));
+    let all = agents(master).await?;
+    Ok(all.iter().filter(is_selected).any(|agent| agent.deactivated() && agent.drain_info.is_none()))
 }
 
 /// Fails for a limit that a job file sets, and warns about other interruptions.

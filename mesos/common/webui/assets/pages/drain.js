@@ -9,15 +9,18 @@ import { ask, tell } from '../parts.js';
  * @typedef {{job: string, server: string, tasks: number, healthy_elsewhere: number, count: number,
  *   migration: 'moves' | 'waits' | 'stays', problem: ?string}} Effect
  * @typedef {{interruptions: {message: string, breaks_min_healthy: boolean, is_pinned: boolean}[], effects: Effect[],
- *   unchecked: string[]}} Verdict
- * @typedef {{server: string, job: string, indexes: Set<number>}} Move The instances that were healthy on the agent.
+ *   moves: {job: string, problem: ?string}[], checked: string[], unchecked: string[]}} Verdict
  */
 
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
 const UNCHECKED = 'The effect on some jobs could not be checked, because their job server is not trusted, not responding, or older than 0.1.3.';
 
 /** @type {(agent: Agent) => Promise<Verdict>} */
-const verdictOf = (agent) => get('drain-verdict', { agent: agent.id }).catch(() => ({ interruptions: [], effects: [], unchecked: [''] }));
+const verdictOf = (agent) => get('drain-verdict', { agent: agent.id })
+  .catch(() => ({ interruptions: [], effects: [], moves: [], checked: [], unchecked: [''] }));
+
+/** @type {(text: string, problem: ?string) => string} */
+const withProblem = (text, problem) => (problem ? `${text} (${problem})` : text);
 
 /** @type {(verdict: Verdict, migrates: boolean) => Verdict['interruptions']} */
 const interruptions = (verdict, migrates) => verdict.interruptions.filter((it) => it.is_pinned || !migrates);
@@ -27,7 +30,11 @@ function describe(verdict, migrates) {
   /** @type {(effect: Effect) => string} */
   const text = ({ job, tasks, migration, count, healthy_elsewhere: left }) => (
     `${job}: ${tasks} ${tasks === 1 ? 'task is' : 'tasks are'} ${migrates ? OUTCOMES[migration] : 'killed'}. Healthy on other agents: ${left} of ${count}.`);
-  const warnings = [...interruptions(verdict, migrates).map(({ message }) => `${message}.`), ...verdict.unchecked.slice(0, 1).map(() => UNCHECKED)];
+  const warnings = [
+    ...interruptions(verdict, migrates).map(({ message }) => `${message}.`),
+    ...verdict.moves.map(({ job }) => `${job} has not finished moving off this agent.`),
+    ...verdict.unchecked.slice(0, 1).map(() => UNCHECKED),
+  ];
   return [
     verdict.effects.map((effect) => h('span', { class: 'effect' }, text(effect))),
     warnings.map((warning) => h('span', { class: 'effect failure' }, `Warning: ${warning}`)),
@@ -54,7 +61,8 @@ export async function askToDrain(agent) {
     draw();
     if (mustForce() && !force) throw new Error('A job would now go below its min_healthy.');
     if (verdict.unchecked.length > 0 && (migrate || !hadDoubts)) throw new Error(`${UNCHECKED} Drain without moving to go on.`);
-    if (migrate && !await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected)) {
+    const hasJobs = verdict.effects.length > 0 || verdict.moves.length > 0;
+    if (migrate && hasJobs && !await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected)) {
       tell(`${agent.hostname} is deactivated, but not drained. Moves that have begun continue.`);
       return;
     }
@@ -76,42 +84,26 @@ export async function askToDrain(agent) {
 }
 
 /**
- * Adds the instances that are healthy on the agent to a move, and returns whether all of them are healthy elsewhere.
- * A task that stops first leaves the agent before its successor starts.
- * @type {(agent: Agent, move: Move) => Promise<boolean>}
- */
-async function trackMove(agent, { server, job, indexes }) {
-  /** @type {import('./job.js').Status} */
-  const status = await get(`job-reads/${server}/jobs/${encodeURIComponent(job)}`).catch((error) => {
-    throw new Error(`The agent is deactivated but not drained, because ${job} cannot be checked: ${error.message}`);
-  });
-  const healthy = status.instances.filter((it) => it.state === 'running');
-  for (const { index } of healthy.filter((it) => it.agent_id === agent.id)) indexes.add(index);
-  const arrived = new Set(healthy.filter((it) => it.agent_id !== agent.id).map((it) => it.index));
-  return [...indexes].every((index) => arrived.has(index) || index >= status.summary.count);
-}
-
-/**
  * Returns whether all tasks that can leave the agent have left it, and their successors are healthy. It gives up when
  * `isWanted` returns false.
  * @type {(agent: Agent, report: (text: string) => void, isWanted: () => boolean) => Promise<boolean>}
  */
 async function moveJobs(agent, report, isWanted) {
   await call('DEACTIVATE_AGENT', { agent_id: { value: agent.id } });
-  /** @type {Map<string, Move>} */
-  const moves = new Map();
+  /** @type {Set<string>} */
+  const servers = new Set();
   while (isWanted()) {
-    const { effects, unchecked } = await verdictOf(agent);
+    const { effects, moves, checked, unchecked } = await verdictOf(agent);
     const left = effects.filter((effect) => effect.migration !== 'stays');
-    for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {
-      if (!moves.has(job)) moves.set(job, { server, job, indexes: new Set() });
-    }
-    const names = left.map(({ job, problem }) => (problem ? `${job} (${problem})` : job));
-    for (const move of moves.values()) {
-      const hasArrived = await trackMove(agent, move);
-      if (!hasArrived && !left.some(({ job }) => job === move.job)) names.push(`${move.job} to become healthy`);
-    }
-    if (names.length === 0 && unchecked.length === 0) return isWanted();
+    const onTheWay = moves.filter((move) => !left.some(({ job }) => job === move.job));
+    const names = [
+      ...left.map(({ job, problem }) => withProblem(job, problem)),
+      ...onTheWay.map(({ job, problem }) => withProblem(`${job} to become healthy`, problem)),
+    ];
+    // A new master does not know a server without tasks until it subscribes again.
+    for (const name of checked) servers.add(name);
+    const isComplete = unchecked.length === 0 && [...servers].every((name) => checked.includes(name));
+    if (names.length === 0 && isComplete) return isWanted();
     report(`The agent is deactivated. Keep this dialog open while it waits for ${names.join(', ') || 'the job server'}.`);
     // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
     for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {

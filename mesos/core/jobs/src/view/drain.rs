@@ -7,6 +7,7 @@ use stout::Time;
 
 use super::{InstanceState, InstanceStatus, Status, Summary};
 use crate::admission::Permission;
+use crate::instance::Instance;
 use crate::scheduler::Scheduler;
 use crate::spec::Kind;
 
@@ -19,6 +20,21 @@ pub struct DrainVerdict {
     /// Each job that has a task on the agents.
     #[serde(default)]
     pub effects: Vec<DrainEffect>,
+    /// The services that have not finished moving off the agents. They may have no task there any more.
+    #[serde(default)]
+    pub moves: Vec<Move>,
+}
+
+/// The unfinished migration of a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Move {
+    /// Its name.
+    pub job: String,
+    /// The number of its moving instances whose new task has not been healthy for `healthy_for` yet.
+    pub instances: usize,
+    /// What keeps an instance from running.
+    pub problem: Option<String>,
 }
 
 /// What a drain would do to one job.
@@ -88,8 +104,13 @@ impl Status {
             healthy_elsewhere: self.healthy_elsewhere(agents),
             count: self.summary.count,
             migration,
-            problem: self.instances.iter().find_map(|row| row.problem.clone()),
+            problem: self.first_problem(),
         })
+    }
+
+    /// Returns the problem of the first instance that has one.
+    pub fn first_problem(&self) -> Option<String> {
+        self.instances.iter().find_map(|row| row.problem.clone())
     }
 
     fn healthy_elsewhere(&self, agents: &[String]) -> usize {
@@ -128,12 +149,20 @@ impl Scheduler {
     /// Returns what killing the tasks on the agents with these IDs would do.
     pub fn drain_verdict(&self, agents: &[String], visible: Permission<'_>, now: Time) -> DrainVerdict {
         let drained: BTreeSet<_> = agents.iter().collect();
-        let affected =
-            self.state.live_jobs().filter(|job| job.tasks().any(|task| drained.contains(&task.agent)));
+        let is_moving = |instance: &&Instance| instance.moving_from.iter().any(|id| drained.contains(id));
         let mut verdict = DrainVerdict::default();
-        for status in affected.filter_map(|job| self.status(&job.spec().name, visible, now).ok()) {
+        for job in self.state.live_jobs() {
+            let moving = job.wanted_instances().filter(is_moving).count();
+            if moving == 0 && !job.tasks().any(|task| drained.contains(&task.agent)) {
+                continue;
+            }
+            let Ok(status) = self.status(&job.spec().name, visible, now) else { continue };
             verdict.interruptions.extend(status.interruption(agents));
             verdict.effects.extend(status.drain_effect(agents));
+            if moving > 0 {
+                let problem = status.first_problem();
+                verdict.moves.push(Move { job: status.summary.name, instances: moving, problem });
+            }
         }
         verdict
     }

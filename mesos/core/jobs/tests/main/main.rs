@@ -11,6 +11,7 @@ mod healthy_tasks;
 mod images;
 mod late_agents;
 mod launch_outages;
+mod moves;
 mod owners;
 mod placement;
 mod recovery;

@@ -403,7 +403,18 @@ impl Operator<'_> {
             let rules = &self.simulation.rules;
             let home = |index| rules.home_of(index).filter(|_| status.spec.is_stateful()).map(str::to_owned);
             check_rest(&self.simulation.harness, &status, home);
+            self.check_moves_have_ended(&status);
         }
+    }
+
+    /// A drain must not wait for a service that has long been healthy.
+    fn check_moves_have_ended(&self, status: &mesos_jobs::view::Status) {
+        let harness = &self.simulation.harness;
+        let agents: Vec<_> = harness.cluster.agents.keys().cloned().collect();
+        let verdict =
+            harness.scheduler.drain_verdict(&agents, &|spec| spec.name == status.spec.name, harness.now());
+        let is_waiting = status.instances.iter().any(|row| row.task_id.is_none());
+        assert!(verdict.moves.is_empty() || is_waiting, "{verdict:?}");
     }
 
     /// Rule I: the update of a good file fails only for lack of room or after a recent launch failure, so no instances

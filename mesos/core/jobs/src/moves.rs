@@ -1,0 +1,50 @@
+//! Moves the instances of a service off their agents, and records which have not arrived.
+//!
+//! A task that stops first leaves its agent before its successor starts, so an empty agent does not prove that.
+
+use stout::Time;
+
+use crate::job::{Job, Standing};
+use crate::spec::Kind;
+use crate::step::Step;
+use crate::task::Task;
+
+impl Job {
+    /// Makes a service's tasks on the selected agents move, unless their volumes are there.
+    pub(crate) fn evict(&mut self, is_selected: impl Fn(&str) -> bool, now: Time) {
+        if self.spec().kind != Kind::Service {
+            return;
+        }
+        let settling_time = self.spec().settling_time();
+        for instance in self.instances.values_mut() {
+            // An instance that was already broken must not hold up a drain.
+            let is_awaited =
+                instance.is_updating || instance.tasks.iter().any(|task| task.works(settling_time, now));
+            let mut agents = Vec::new();
+            for task in instance.tasks_mut() {
+                if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
+                    task.edit().is_evicted = true;
+                    agents.push(task.agent.clone());
+                    self.due = now;
+                }
+            }
+            if is_awaited && !agents.is_empty() {
+                instance.edit().moving_from.extend(agents);
+            }
+        }
+    }
+
+    /// Ends the moves of the instances that have been healthy for `healthy_for`, or are no longer wanted.
+    pub(crate) fn finish_moves(&mut self, step: &Step) {
+        let extent = self.extent();
+        let healthy_for = self.spec().update.healthy_for.0;
+        let has_arrived = |task: &Task| {
+            step.is_subscribed && !task.is_evicted && task.has_served_for(healthy_for, step.now)
+        };
+        for (key, instance) in self.instances.iter_mut().filter(|(_, it)| !it.moving_from.is_empty()) {
+            if instance.tasks.iter().any(has_arrived) || extent.standing(*key, instance) != Standing::Wanted {
+                instance.edit().moving_from.clear();
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! When the migration of an instance counts as finished.
+
+use mesos_api::v1::TaskState;
+use mesos_jobs::Change;
+
+use crate::harness::{Condition, Harness};
+
+const SERVICE: &str = "update = { stop_first = true, healthy_for = '30s', drain_delay = '5s' }; ports.http = 0; \
+                       readiness.command = 'a'; command = 'a'";
+
+/// Returns a service on agent `a`. Agent `b` is deactivated.
+fn started() -> Harness {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.set("b", Condition::Deactivated).apply(SERVICE).run(60);
+    assert_eq!(harness.placement(), "a");
+    harness
+}
+
+fn migrate(harness: &mut Harness) {
+    harness.set("a", Condition::Deactivated).change(Change::Migrate { agents: vec!["a".to_owned()] }).run(15);
+}
+
+/// Returns the number of tasks on `a`, and of the instances that have not finished leaving it.
+fn remaining(harness: &Harness) -> (usize, usize) {
+    let verdict = harness.scheduler.drain_verdict(&["a".to_owned()], &|_| true, harness.now());
+    (verdict.effects.iter().map(|it| it.tasks).sum(), verdict.moves.iter().map(|it| it.instances).sum())
+}
+
+#[test]
+fn move_outlasts_a_crash_and_a_failover_until_the_successor_has_stayed_healthy() {
+    let mut harness = started();
+    migrate(harness.set("b", Condition::Normal));
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (1, (0, 1)));
+    let successor = harness.tasks().remove(0);
+    harness.end_task(&successor, TaskState::TaskFailed).run(20);
+    harness.fail_over(1).run(5);
+    assert_eq!(remaining(&harness), (0, 1));
+    harness.run(40);
+    assert_eq!(remaining(&harness), (0, 0));
+}
+
+#[test]
+fn instance_in_an_update_is_awaited_until_its_job_stops() {
+    let mut harness = started();
+    harness.change(Change::Restart { pull: false }).run(3);
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (1, 0)));
+    migrate(&mut harness);
+    assert_eq!(remaining(&harness), (0, 1));
+    harness.change(Change::Stop { purge: false }).run(1);
+    assert_eq!(remaining(&harness), (0, 0));
+}
+
+#[test]
+fn instance_that_was_broken_is_not_awaited() {
+    let mut harness = started();
+    harness.cluster.set_outage("job", true);
+    harness.run(60);
+    migrate(&mut harness);
+    assert_eq!(remaining(&harness), (0, 0));
+}
