@@ -5,6 +5,8 @@
 use stout::Time;
 
 use crate::job::{Job, Standing};
+use crate::rollout::RolloutState;
+use crate::service::CRASH_LOOP_FAILURES;
 use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
@@ -16,10 +18,12 @@ impl Job {
             return;
         }
         let settling_time = self.spec().settling_time();
+        let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
         for instance in self.instances.values_mut() {
             // An instance that was already broken must not hold up a drain.
-            let is_awaited =
-                instance.is_updating || instance.tasks.iter().any(|task| task.works(settling_time, now));
+            let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
+            let has_worked = works || instance.is_updating && !is_repair;
+            let is_awaited = has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {

@@ -20,7 +20,7 @@ use pass::{Decision, Pass, Passes, Stage};
 const RECOVERY_TIME: Duration = Duration::from_secs(60);
 
 /// The number of consecutive failures from which an instance counts as unhealthy between its crashes.
-const CRASH_LOOP_FAILURES: u32 = 2;
+pub(crate) const CRASH_LOOP_FAILURES: u32 = 2;
 
 /// How many instances are in which [`Stage`].
 #[derive(Clone, Copy, Debug, Default)]

@@ -53,9 +53,26 @@ fn instance_in_an_update_is_awaited_until_its_job_stops() {
 
 #[test]
 fn instance_that_was_broken_is_not_awaited() {
+    for is_being_repaired in [false, true] {
+        let mut harness = started();
+        harness.cluster.set_outage("job", true);
+        harness.run(60);
+        if is_being_repaired {
+            harness.apply(&format!("{SERVICE}; env.FIX = 'yes'")).run(10);
+        }
+        migrate(&mut harness);
+        assert_eq!(remaining(&harness), (0, 0), "{is_being_repaired}");
+    }
+}
+
+#[test]
+fn instance_that_keeps_crashing_is_not_awaited() {
     let mut harness = started();
-    harness.cluster.set_outage("job", true);
-    harness.run(60);
-    migrate(&mut harness);
+    for _ in 0..2 {
+        let task = harness.tasks().remove(0);
+        harness.end_task(&task, TaskState::TaskFailed).run(10);
+    }
+    assert_eq!(harness.summary().healthy, 1);
+    migrate(harness.set("b", Condition::Normal));
     assert_eq!(remaining(&harness), (0, 0));
 }
