@@ -39,9 +39,7 @@ pub(super) async fn problems(args: &Server) -> Result<Vec<u8>> {
     let master = Api::master(&args.master).await?;
     let mut problems = Vec::new();
     let frameworks = job_frameworks(&master).await?;
-    let has_server = !args.addresses.server.is_empty()
-        || !frameworks.is_empty()
-        || Client::default_server_responds(&args.master).await?;
+    let has_server = !frameworks.is_empty() || Client::has_server(&args.addresses, &args.master).await?;
     if has_server {
         let found = timeout(JOBS_TIMEOUT, of_jobs(args, &frameworks)).await;
         match found.unwrap_or_else(|_| Err(anyhow!("the job server did not respond within {JOBS_TIMEOUT:?}")))

@@ -45,6 +45,20 @@ fn drain_waits_until_a_moved_instance_is_healthy() {
 }
 
 #[test]
+fn repeated_migration_asks_a_job_server_that_the_master_does_not_know() {
+    let cluster = Cluster::separate(1, &[], &[]);
+    let shell = Shell::of(&cluster);
+    let (host, _) = cluster.agent(0).rsplit_once(':').unwrap();
+    shell.output(&format!("maintenance deactivate {host}"));
+    let port = mesos_testing::free_port();
+    let drain = format!("maintenance drain {host} --migrate --server 127.0.0.1:{port}");
+    shell.fails(&drain, "deactivated but not drained");
+
+    let _server = super::serve(&shell, port, "");
+    shell.output(&drain);
+}
+
+#[test]
 fn task_that_must_stop_first_stays_on_a_disconnected_agent() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let shell = Shell::of(&cluster);

@@ -43,8 +43,11 @@ impl Client {
         Ok(Self { servers, timeout: master.timeout })
     }
 
-    /// Returns whether a job server, leading or not, runs where a client looks without `--server`.
-    pub(crate) async fn default_server_responds(master: &Master) -> Result<bool> {
+    /// Returns whether a job server is configured, or one responds at a default address, leading or not.
+    pub(crate) async fn has_server(Addresses { server }: &Addresses, master: &Master) -> Result<bool> {
+        if !server.is_empty() {
+            return Ok(true);
+        }
         let address = master.master.address(master.timeout).await?;
         let status_at = async |address| {
             let api = Api::new(ROLE, "", address, SEARCH_TIMEOUT).with_credentials(&master.login);

@@ -84,7 +84,11 @@ impl Affected {
         login: &Master,
         agents: &[AgentId],
     ) -> Result<Option<Self>> {
-        if job_frameworks(master).await?.is_empty() {
+        // A new master does not know a server without tasks until it subscribes again.
+        if job_frameworks(master).await?.is_empty() && !Client::has_server(servers, login).await? {
+            note(
+                "warning: no job server was found, so an earlier migration from these agents may be unfinished",
+            );
             return Ok(None);
         }
         Ok(Some(Self::new(Client::at(servers, login).await?, agents, Vec::new())))

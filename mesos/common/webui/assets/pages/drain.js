@@ -5,7 +5,7 @@ import { h, show } from '../dom.js';
 import { ask, tell } from '../parts.js';
 
 /**
- * @typedef {{id: string, hostname: string}} Agent
+ * @typedef {{id: string, hostname: string, deactivated?: boolean}} Agent
  * @typedef {{job: string, server: string, tasks: number, healthy_elsewhere: number, count: number,
  *   migration: 'moves' | 'waits' | 'stays', problem: ?string}} Effect
  * @typedef {{interruptions: {message: string, breaks_min_healthy: boolean, is_pinned: boolean}[], effects: Effect[],
@@ -14,6 +14,7 @@ import { ask, tell } from '../parts.js';
 
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
 const UNCHECKED = 'The effect on some jobs could not be checked, because their job server is not trusted, not responding, or older than 0.1.3.';
+const NO_SERVER = 'No job server has responded, so an earlier migration from this agent may be unfinished.';
 
 /** @type {(agent: Agent) => Promise<Verdict>} */
 const verdictOf = (agent) => get('drain-verdict', { agent: agent.id })
@@ -25,8 +26,8 @@ const withProblem = (text, problem) => (problem ? `${text} (${problem})` : text)
 /** @type {(verdict: Verdict, migrates: boolean) => Verdict['interruptions']} */
 const interruptions = (verdict, migrates) => verdict.interruptions.filter((it) => it.is_pinned || !migrates);
 
-/** @type {(verdict: Verdict, migrates: boolean) => unknown[]} */
-function describe(verdict, migrates) {
+/** @type {(agent: Agent, verdict: Verdict, migrates: boolean) => unknown[]} */
+function describe(agent, verdict, migrates) {
   /** @type {(effect: Effect) => string} */
   const text = ({ job, tasks, migration, count, healthy_elsewhere: left }) => (
     `${job}: ${tasks} ${tasks === 1 ? 'task is' : 'tasks are'} ${migrates ? OUTCOMES[migration] : 'killed'}. Healthy on other agents: ${left} of ${count}.`);
@@ -34,6 +35,7 @@ function describe(verdict, migrates) {
     ...interruptions(verdict, migrates).map(({ message }) => `${message}.`),
     ...verdict.moves.map(({ job }) => `${job} has not finished moving off this agent.`),
     ...verdict.unchecked.slice(0, 1).map(() => UNCHECKED),
+    ...(agent.deactivated && verdict.checked.length === 0 ? [NO_SERVER] : []),
   ];
   return [
     verdict.effects.map((effect) => h('span', { class: 'effect' }, text(effect))),
@@ -50,15 +52,17 @@ export async function askToDrain(agent) {
   const field = (name) => /** @type {HTMLInputElement} */ (effects.closest('form')?.elements.namedItem(name));
   const mustForce = () => interruptions(verdict, field('migrate').checked).some((it) => it.breaks_min_healthy);
   const draw = () => {
-    show(effects, describe(verdict, field('migrate').checked));
+    show(effects, describe(agent, verdict, field('migrate').checked));
     field('force').required = mustForce();
     field('force').closest('label')?.toggleAttribute('hidden', !mustForce());
   };
   /** @type {(form: {migrate?: string, force?: string, seconds: string}) => Promise<void>} */
   const run = async ({ migrate, force, seconds }) => {
     const hadDoubts = verdict.unchecked.length > 0;
+    const hadMoves = verdict.moves.length > 0;
     verdict = await verdictOf(agent);
     draw();
+    if (migrate && hadMoves && verdict.checked.length === 0) throw new Error(NO_SERVER);
     if (mustForce() && !force) throw new Error('A job would now go below its min_healthy.');
     if (verdict.unchecked.length > 0 && (migrate || !hadDoubts)) throw new Error(`${UNCHECKED} Drain without moving to go on.`);
     const hasJobs = verdict.effects.length > 0 || verdict.moves.length > 0;
