@@ -16,4 +16,5 @@ with SparkContext(appName="squares") as spark:
         while len(agents) < 2:
             agents = set(spark.range(4, numSlices=4).map(lambda _: os.environ["MESOS_SLAVE_ID"]).collect())
         sums = spark.range(1000, numSlices=4).map(lambda n: (n % 3, n * n)).reduceByKey(add)
-        print(step, sorted(sums.collect()), flush=True)
+        # Spark makes the output unbuffered, and its log could land between the writes of several arguments.
+        print(f"{step} {sorted(sums.collect())}", flush=True)

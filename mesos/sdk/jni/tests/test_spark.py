@@ -27,7 +27,8 @@ class Spark(ClusterTest):
 
     def test_job_runs_on_two_agents(self):
         master = self.cluster()
-        self.assertIn(f"run {SUMS}", self.submit(master.address, "run").finish())
+        output = self.submit(master.address, "run").finish()
+        self.assertIn(f"run {SUMS}", output)
         (framework,) = eventually(lambda: get(master.port, "/frameworks")["completed_frameworks"])
         self.assertEqual(len({task["slave_id"] for task in framework["completed_tasks"]}), 2)
 
