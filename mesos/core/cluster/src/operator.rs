@@ -7,4 +7,5 @@ pub(crate) mod observation;
 pub(crate) mod quota;
 pub(crate) mod resources;
 mod secrets;
+mod vacating;
 pub(crate) mod view;

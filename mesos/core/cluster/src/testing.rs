@@ -75,6 +75,7 @@ pub(crate) fn agent(id: &str) -> Agent {
         destroyed_volumes: Default::default(),
         announcement: None,
         duplicate_tasks: Vec::new(),
+        vacating: Vec::new(),
         epoch: 0,
     }
 }

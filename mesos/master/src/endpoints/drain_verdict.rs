@@ -10,7 +10,7 @@ use mesos_daemon::requests::encode;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use super::job_servers::{Server, is_job_server, trusted};
+use super::job_servers::{Server, is_job_server, trusted, vacating};
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 
@@ -25,7 +25,8 @@ struct Verdict {
 }
 
 /// Asks the trusted servers that have a task on the agent. The others are listed as unchecked. For a deactivated
-/// agent, it asks all trusted servers, because their instances may be on the way to another.
+/// agent, it asks all trusted servers, because their instances may be on the way to another. A server without
+/// a task there is then unchecked only if it has vacated the agent.
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
@@ -58,7 +59,9 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let mut unchecked = Vec::new();
     for (framework, verdict) in users.iter().zip(verdicts) {
         let Some((address, verdict)) = verdict else {
-            unchecked.push(&framework.info.name);
+            if agent.tasks.get(&framework.id).is_some() {
+                unchecked.push(&framework.info.name);
+            }
             continue;
         };
         checked.push(&framework.info.name);
@@ -67,6 +70,12 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         for mut effect in verdict.effects {
             effect.insert("server".to_owned(), address.to_string().into());
             effects.push(effect);
+        }
+    }
+    let vacating = vacating(&view, &visibility, &agent.id);
+    for name in &vacating {
+        if !checked.contains(&name) && !unchecked.contains(&name) {
+            unchecked.push(name);
         }
     }
     let body = json!({

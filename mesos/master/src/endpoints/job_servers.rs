@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use libprocess::http::{HeaderMap, Request, Response};
 use libprocess::{Node, Pid};
-use mesos_api::v1::{FrameworkId, FrameworkInfo};
+use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
 use mesos_discovery::{FRAMEWORK_LABEL, Source, Sources};
 use serde_json::json;
 
@@ -116,7 +116,20 @@ pub(crate) async fn list(master: Pid<MasterProcess>, request: Request) -> Result
             "relayed_to": server.map(|server| server.address),
         })
     });
-    Ok(Response::json(json!({ "job_servers": Vec::from_iter(servers) }).to_string()))
+    let deactivated = view.snapshot.deactivated_agents.keys();
+    let vacated = deactivated.filter(|agent| !vacating(&view, &visibility, agent).is_empty());
+    let body = json!({
+        "job_servers": Vec::from_iter(servers),
+        "vacated_agents": Vec::from_iter(vacated.map(|agent| &agent.value)),
+    });
+    Ok(Response::json(body.to_string()))
+}
+
+/// Returns the names of the visible job servers that may be moving instances off an agent.
+pub(super) fn vacating(view: &View, visibility: &Visibility, agent: &AgentId) -> Vec<String> {
+    let frameworks = view.snapshot.vacating_frameworks(agent);
+    let servers = frameworks.filter(|info| is_job_server(info, None) && visibility.framework(info));
+    servers.map(|info| info.name.clone()).collect()
 }
 
 /// Lists the same for agents, which have no permission to view frameworks. Connected servers come first.

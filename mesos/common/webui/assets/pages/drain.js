@@ -5,7 +5,7 @@ import { h, show } from '../dom.js';
 import { ask, tell } from '../parts.js';
 
 /**
- * @typedef {{id: string, hostname: string, deactivated?: boolean}} Agent
+ * @typedef {{id: string, hostname: string}} Agent
  * @typedef {{job: string, server: string, tasks: number, healthy_elsewhere: number, count: number,
  *   migration: 'moves' | 'waits' | 'stays', problem: ?string}} Effect
  * @typedef {{interruptions: {message: string, breaks_min_healthy: boolean, is_pinned: boolean}[], effects: Effect[],
@@ -26,8 +26,8 @@ const withProblem = (text, problem) => (problem ? `${text} (${problem})` : text)
 /** @type {(verdict: Verdict, migrates: boolean) => Verdict['interruptions']} */
 const interruptions = (verdict, migrates) => verdict.interruptions.filter((it) => it.is_pinned || !migrates);
 
-/** @type {(agent: Agent, verdict: Verdict, migrates: boolean) => unknown[]} */
-function describe(agent, verdict, migrates) {
+/** @type {(verdict: Verdict, migrates: boolean) => unknown[]} */
+function describe(verdict, migrates) {
   /** @type {(effect: Effect) => string} */
   const text = ({ job, tasks, migration, count, healthy_elsewhere: left }) => (
     `${job}: ${tasks} ${tasks === 1 ? 'task is' : 'tasks are'} ${migrates ? OUTCOMES[migration] : 'killed'}. Healthy on other agents: ${left} of ${count}.`);
@@ -35,7 +35,6 @@ function describe(agent, verdict, migrates) {
     ...interruptions(verdict, migrates).map(({ message }) => `${message}.`),
     ...verdict.moves.map(({ job }) => `${job} has not finished moving off this agent.`),
     ...verdict.unchecked.slice(0, 1).map(() => UNCHECKED),
-    ...(agent.deactivated && verdict.checked.length === 0 ? [NO_SERVER] : []),
   ];
   return [
     verdict.effects.map((effect) => h('span', { class: 'effect' }, text(effect))),
@@ -52,7 +51,7 @@ export async function askToDrain(agent) {
   const field = (name) => /** @type {HTMLInputElement} */ (effects.closest('form')?.elements.namedItem(name));
   const mustForce = () => interruptions(verdict, field('migrate').checked).some((it) => it.breaks_min_healthy);
   const draw = () => {
-    show(effects, describe(agent, verdict, field('migrate').checked));
+    show(effects, describe(verdict, field('migrate').checked));
     field('force').required = mustForce();
     field('force').closest('label')?.toggleAttribute('hidden', !mustForce());
   };

@@ -54,6 +54,7 @@ impl Cluster {
         }
         let applies_operations = agent.capabilities.resource_provider;
         agent.reregistered_time = Some(cx.now);
+        agent.recover_vacating(&frameworks, &completed);
         agent.tasks = IdMap::with_capacity(frameworks.len());
         agent.used = IdMap::with_capacity(frameworks.len());
         let to = agent.peer.connection;

@@ -239,6 +239,7 @@ impl Cluster {
             agent_fields: None,
             destroyed_volumes: Default::default(),
             duplicate_tasks: Vec::new(),
+            vacating: Vec::new(),
             epoch: 0,
         })
     }

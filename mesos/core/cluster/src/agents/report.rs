@@ -62,7 +62,7 @@ impl AgentReport {
 }
 
 /// A completed framework as archived by an agent. It stays encoded, because the master only needs it if it
-/// knows the framework.
+/// knows the framework or the agent is deactivated.
 #[derive(Clone, Debug)]
 pub(crate) struct CompletedFramework {
     pub(crate) id: FrameworkId,
@@ -200,6 +200,11 @@ impl CompletedFramework {
         // A missing ID becomes the empty ID, which matches no framework.
         let id = messages(info, field::ID).last().map(task::id_value).transpose()?.unwrap_or_default();
         Ok(Self { id: id.into(), archived })
+    }
+
+    /// Decodes the framework's description, unless it is invalid.
+    pub(crate) fn info(&self) -> Option<FrameworkInfo> {
+        protobuf::decode(messages(&self.archived, field::FRAMEWORK_INFO).last()?).ok()
     }
 
     /// Decodes the framework's tasks, skipping invalid ones.

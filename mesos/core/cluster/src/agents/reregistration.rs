@@ -66,9 +66,10 @@ impl Cluster {
         // Drop irrelevant completed frameworks now, instead of holding them during authorization and the
         // registry write.
         let AgentReport { completed, frameworks, .. } = &mut *report;
+        let is_deactivated = self.state.deactivated_agents.contains_key(&id);
         completed.retain(|completed| {
             let runs_here = || frameworks.iter().any(|info| info.id.as_ref() == Some(&completed.id));
-            self.state.frameworks.contains_key(&completed.id) || runs_here()
+            is_deactivated || self.state.frameworks.contains_key(&completed.id) || runs_here()
         });
         self.transitions.insert(id.clone(), Transition::Reregistering);
         let subject = Subject::maybe_named(principal.clone());

@@ -1,6 +1,7 @@
 //! DRAIN_AGENT, DEACTIVATE_AGENT and REACTIVATE_AGENT.
 
-use mesos_api::internal::ExitedExecutorMessage;
+use mesos_api::internal::{ExitedExecutorMessage, archive};
+use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, DrainConfig, DrainState, DurationInfo, FrameworkInfo, KillPolicy, TaskState};
 use mesos_cluster::{ConnectionId, FromAgent, Input, OperatorAction, OperatorError, SchedulerEvent, ToAgent};
@@ -184,5 +185,66 @@ fn unknown_invalid_or_unauthorized_drain_requests_are_rejected() {
     for action in [drain(&agent, DrainConfig::default()), OperatorAction::ReactivateAgent(agent)] {
         let request = world.operate(action);
         assert_eq!(world.reply(request), Some(Err(OperatorError::Forbidden)));
+    }
+}
+
+fn kill(task: &str) -> Call {
+    Call::kill(call::Kill { task_id: task.into(), ..call::Kill::default() })
+}
+
+fn vacating(world: &World, agent: &AgentId) -> usize {
+    world.cluster.state().vacating_frameworks(agent).count()
+}
+
+#[test]
+fn framework_is_vacating_from_a_kill_on_a_deactivated_agent_until_the_drain() {
+    let mut world = World::new();
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    world.launch(connection, &id, &["before", "after"]);
+    for (task, expected) in [("before", 0), ("after", 1)] {
+        world.call(connection, &id, kill(task));
+        let uuid = world.update(link, &id, &agent, task, TaskState::TaskKilled);
+        world.acknowledge(connection, &id, &agent, task, &uuid);
+        done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
+        assert_eq!(vacating(&world, &agent), expected, "{task}");
+    }
+    done(&mut world, drain(&agent, DrainConfig::default()));
+    assert_eq!(vacating(&world, &agent), 0);
+}
+
+#[test]
+fn kill_in_progress_counts_as_vacating_until_a_reactivation_or_teardown() {
+    let mut world = World::new();
+    let (agent, _) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    world.launch(connection, &id, &["t"]);
+    world.call(connection, &id, kill("t"));
+    done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
+    done(&mut world, OperatorAction::ReactivateAgent(agent.clone()));
+    assert_eq!(vacating(&world, &agent), 0);
+    done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
+    assert_eq!(vacating(&world, &agent), 1);
+    world.call(connection, &id, typed(call::Type::Teardown));
+    assert_eq!(vacating(&world, &agent), 0);
+}
+
+#[test]
+fn new_master_takes_vacating_frameworks_from_the_killed_tasks_of_the_report() {
+    for (end, expected) in [(TaskState::TaskKilled, 1), (TaskState::TaskFinished, 0)] {
+        let mut world = World::new();
+        let (agent, link) = world.agent("cpus:4;mem:1024");
+        let (id, connection) = world.framework(plain());
+        world.launch(connection, &id, &["t"]);
+        done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
+        let mut message = world.reregistration_of(&agent);
+        let mut tasks = std::mem::take(&mut message.tasks);
+        tasks[0].state = end as i32;
+        let framework_info = message.frameworks.remove(0);
+        message.completed_frameworks.push(archive::Framework { framework_info, pid: None, tasks });
+        world.fail_over();
+        world.reregister(peer(link), message);
+        assert!(world.cluster.state().framework(&id).is_none());
+        assert_eq!(vacating(&world, &agent), expected, "{end:?}");
     }
 }
