@@ -7,6 +7,7 @@ mod getting_started;
 mod groups;
 mod history;
 mod images;
+mod migration;
 mod protection;
 mod recovery;
 mod restarts;
@@ -33,16 +34,16 @@ fn running(shell: &Shell<'_>, job: &str, field: &str) -> Vec<String> {
 }
 
 /// Starts the job `web`, which stops first. Returns its agent, and a file without which its next task is not healthy.
-fn start_job_that_cannot_restart(shell: &Shell<'_>) -> (String, String) {
+fn start_job_that_cannot_restart(shell: &Shell<'_>, flags: &str) -> (String, String) {
     let file = shell.scratch.file("may-start", "");
     let command = format!("command = 'test -e {file} && touch up; exec sleep 1000'");
     let health = format!(
         "health = {{ command = 'test -e up || test -e {file}', interval = '200ms', grace_period = '1h' }}"
     );
     write(shell, "web", &[&command, &health, "update = { stop_first = true, healthy_for = '100ms' }"]);
-    shell.output("job apply web.toml");
+    shell.output(&format!("job apply web.toml{flags}"));
     std::fs::remove_file(&file).unwrap();
-    (running(shell, "web", "agent_id").remove(0), file)
+    (running(shell, &format!("web{flags}"), "agent_id").remove(0), file)
 }
 
 /// Starts a job server.

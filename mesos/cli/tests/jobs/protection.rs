@@ -30,7 +30,7 @@ fn drain_respects_min_healthy_and_can_move_the_tasks_first() {
 fn drain_waits_until_a_moved_instance_is_healthy() {
     let cluster = Cluster::local(2);
     let shell = Shell::of(&cluster);
-    let (agent, file) = start_job_that_cannot_restart(&shell);
+    let (agent, file) = start_job_that_cannot_restart(&shell, "");
     let command = shell.command(&format!("maintenance drain {agent} --migrate --wait"));
     let mut drain = Daemon::spawn(shell.scratch, "drain", command);
     until("the wait", || drain.log().contains("1 of its moved instances to become healthy").then_some(()));
@@ -42,20 +42,6 @@ fn drain_waits_until_a_moved_instance_is_healthy() {
     assert!(drain.wait().success(), "{}", drain.log());
     let agents = running(&shell, "web", "agent_id");
     assert!(agents.len() == 1 && agents[0] != agent, "{agents:?}");
-}
-
-#[test]
-fn repeated_migration_asks_a_job_server_that_the_master_does_not_know() {
-    let cluster = Cluster::separate(1, &[], &[]);
-    let shell = Shell::of(&cluster);
-    let (host, _) = cluster.agent(0).rsplit_once(':').unwrap();
-    shell.output(&format!("maintenance deactivate {host}"));
-    let port = mesos_testing::free_port();
-    let drain = format!("maintenance drain {host} --migrate --server 127.0.0.1:{port}");
-    shell.fails(&drain, "deactivated but not drained");
-
-    let _server = super::serve(&shell, port, "");
-    shell.output(&drain);
 }
 
 #[test]

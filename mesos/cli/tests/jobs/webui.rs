@@ -114,20 +114,24 @@ fn drain_dialog_shows_the_verdict_and_needs_force() {
     crate::harness::until("the drain", || super::running(&shell, "web", "task_id").is_empty().then_some(()));
 }
 
+pub(super) fn open_drain_dialog(browser: &Browser, cluster: &Cluster, agent: &str) {
+    browser.open("about:blank");
+    browser.open(&format!("http://{}/#/agents/{agent}", cluster.master()));
+    browser.shows("Drain…");
+    browser.run(
+        "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Drain…').click()",
+    );
+}
+
 #[test]
 fn drain_dialog_waits_until_a_moved_instance_is_healthy() {
     let Some(browser) = Browser::start() else { return };
     let cluster = Cluster::local(2);
     let shell = Shell::of(&cluster);
-    let (agent, file) = super::start_job_that_cannot_restart(&shell);
+    let (agent, file) = super::start_job_that_cannot_restart(&shell, "");
     // The second dialog finds the agent empty.
     for verdict in ["web: 1 task is moved first", "web has not finished moving"] {
-        browser.open("about:blank");
-        browser.open(&format!("http://{}/#/agents/{agent}", cluster.master()));
-        browser.shows("Drain…");
-        browser.run(
-            "[...document.querySelectorAll('main button')].find((it) => it.textContent === 'Drain…').click()",
-        );
+        open_drain_dialog(&browser, &cluster, &agent);
         browser.shows(verdict);
         browser.run("document.querySelector('dialog [type=submit]').click()");
         browser.shows("waits for web to become healthy");

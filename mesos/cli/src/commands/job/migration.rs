@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
+use libprocess::http::{HeaderMap, Method};
 use mesos_api::v1::master::Call;
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
 use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceStatus, Interruption, Move, Status};
 use mesos_jobs::{FRAMEWORK_LABEL, Rollout};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::client::{Client, NoJob};
 use crate::api::{Api, NotFound};
@@ -35,6 +36,39 @@ pub(crate) async fn job_frameworks(master: &Api) -> Result<BTreeSet<FrameworkId>
     Ok(infos.filter(has_label).filter_map(|info| info.id).collect())
 }
 
+/// Returns the names of the jobs that have tasks on the agents, as far as the master knows.
+async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<String>> {
+    let job_servers = job_frameworks(master).await?;
+    if job_servers.is_empty() {
+        return Ok(BTreeSet::new());
+    }
+    let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
+    tasks.retain(|task| job_servers.contains(&task.framework_id) && agents.contains(&task.agent_id));
+    Ok(tasks.iter().filter_map(|task| task.task_id.value.split('.').next()).map(str::to_owned).collect())
+}
+
+/// Returns whether one of the agents has yet to report its tasks to a new master.
+async fn any_is_recovered(master: &Api, agents: &[AgentId]) -> Result<bool> {
+    let known = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default();
+    Ok(known.recovered_agents.iter().filter_map(|info| info.id.as_ref()).any(|id| agents.contains(id)))
+}
+
+/// Returns whether the master reports that a job server has stopped a task on one of the deactivated agents.
+async fn any_is_vacated(master: &Api, agents: &[AgentId]) -> bool {
+    let sent = master.send_to_leader(Method::GET, "/job-servers", &HeaderMap::new(), &[]).await;
+    // An older master lacks the route or the field, and an operator can disable the route.
+    let Ok((leader, response)) = sent else { return false };
+    let body = leader.read(response).await.unwrap_or_default();
+    let listed: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let mut vacated = listed["vacated_agents"].as_array().into_iter().flatten();
+    vacated.any(|id| agents.iter().any(|agent| *id == agent.value))
+}
+
+/// Returns whether the cluster has a job server. A new master does not know one without tasks until it subscribes.
+async fn has_job_server(master: &Api, servers: &Addresses, login: &Master) -> Result<bool> {
+    Ok(!job_frameworks(master).await?.is_empty() || Client::has_server(servers, login).await?)
+}
+
 /// The jobs that have tasks on the agents of a drain.
 pub(crate) struct Affected {
     client: Client,
@@ -43,29 +77,27 @@ pub(crate) struct Affected {
 }
 
 impl Affected {
-    /// Returns `None` if no job has a task on the agents, without contacting a job server.
+    /// Returns `None` if the master knows that no job has a task on the agents, without contacting a job server.
     pub(crate) async fn find(
         master: &Api,
         servers: &Addresses,
         login: &Master,
         agents: &[AgentId],
     ) -> Result<Option<Self>> {
-        let job_servers = job_frameworks(master).await?;
-        if job_servers.is_empty() {
+        let must_ask =
+            any_is_recovered(master, agents).await? && has_job_server(master, servers, login).await?;
+        let mut names = jobs_on(master, agents).await?;
+        if names.is_empty() && !must_ask {
             return Ok(None);
         }
-        let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
-        tasks.retain(|task| job_servers.contains(&task.framework_id) && agents.contains(&task.agent_id));
-        if tasks.is_empty() {
-            return Ok(None);
+        let mut affected = Self::new(Client::at(servers, login).await?, agents);
+        if must_ask {
+            let effects = affected.verdicts().await?.into_iter().flat_map(|verdict| verdict.effects);
+            names.extend(effects.map(|effect| effect.job));
         }
-        let client = Client::at(servers, login).await?;
-        let names: BTreeSet<_> =
-            tasks.iter().filter_map(|task| task.task_id.value.split('.').next()).collect();
-        let mut jobs = Vec::new();
         for name in names {
-            match client.status(name).await {
-                Ok(status) => jobs.push(status),
+            match affected.client.status(&name).await {
+                Ok(status) => affected.jobs.push(status),
                 Err(error) if error.is::<NoJob>() => {
                     note(&plain(&format!(
                         "warning: this job server does not show job {name}, so it is not protected"
@@ -74,28 +106,31 @@ impl Affected {
                 Err(error) => return Err(error),
             }
         }
-        Ok(Some(Self::new(client, agents, jobs)))
+        Ok(Some(affected))
     }
 
-    /// Returns a way to wait for the instances that have already left the agents, or `None` without a job server.
+    /// Returns a way to wait for the instances that have already left the agents. Returns `None` if no job server
+    /// responds, unless the master has seen an instance leave.
     pub(crate) async fn without_tasks(
         master: &Api,
         servers: &Addresses,
         login: &Master,
         agents: &[AgentId],
     ) -> Result<Option<Self>> {
-        // A new master does not know a server without tasks until it subscribes again.
-        if job_frameworks(master).await?.is_empty() && !Client::has_server(servers, login).await? {
-            note(
-                "warning: no job server was found, so an earlier migration from these agents may be unfinished",
-            );
+        let is_vacated = any_is_vacated(master, agents).await;
+        if !is_vacated && !has_job_server(master, servers, login).await? {
             return Ok(None);
         }
-        Ok(Some(Self::new(Client::at(servers, login).await?, agents, Vec::new())))
+        let affected = Self::new(Client::at(servers, login).await?, agents);
+        if !is_vacated && let Err(error) = affected.verdicts().await {
+            note(&plain(&format!("warning: cannot check for an unfinished migration: {error:#}")));
+            return Ok(None);
+        }
+        Ok(Some(affected))
     }
 
-    fn new(client: Client, agents: &[AgentId], jobs: Vec<Status>) -> Self {
-        Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs }
+    fn new(client: Client, agents: &[AgentId]) -> Self {
+        Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs: Vec::new() }
     }
 
     fn tasks_left(&self, job: &Status) -> usize {
@@ -123,10 +158,28 @@ impl Affected {
         if path.len() > QUERY_BYTES_MAX {
             return Ok(None);
         }
-        match self.client.get(&path).await {
+        if let Some(verdict) = self.verdict_at(&path).await? {
+            return Ok(Some(verdict));
+        }
+        // A server that is starting has no routes at all, and must not pass for an older one.
+        self.client.get::<Value>("jobs").await?;
+        self.verdict_at(&path).await
+    }
+
+    async fn verdict_at(&self, path: &str) -> Result<Option<DrainVerdict>> {
+        match self.client.get(path).await {
             Err(error) if error.is::<NotFound>() => Ok(None),
             verdict => verdict.map(Some),
         }
+    }
+
+    /// Returns a verdict for each group of agents that fits into a request.
+    async fn verdicts(&self) -> Result<Vec<DrainVerdict>> {
+        let mut verdicts = Vec::new();
+        for agents in self.agents.chunks(AGENTS_PER_QUERY) {
+            verdicts.extend(self.verdict(agents).await?);
+        }
+        Ok(verdicts)
     }
 
     /// Moves the services without volumes off the agents, which must be deactivated, and waits for their batch tasks.
@@ -180,15 +233,12 @@ impl Affected {
     async fn unfinished_moves(&self) -> Result<Vec<String>> {
         let present = self.jobs.iter().filter(|job| self.tasks_left(job) > 0 && !job.spec.is_stateful());
         let present: BTreeSet<_> = present.map(|job| &job.summary.name).collect();
-        let mut moves = Vec::new();
-        for agents in self.agents.chunks(AGENTS_PER_QUERY) {
-            moves.extend(self.verdict(agents).await?.unwrap_or_default().moves);
-        }
+        let moves = self.verdicts().await?.into_iter().flat_map(|verdict| verdict.moves);
         let describe = |Move { job, instances, problem }| {
             let text = format!("job {job}: waiting for {instances} of its moved instances to become healthy");
             plain(&(text + &in_parentheses(problem)))
         };
-        Ok(moves.into_iter().filter(|it| !present.contains(&it.job)).map(describe).collect())
+        Ok(moves.filter(|it| !present.contains(&it.job)).map(describe).collect())
     }
 
     async fn refresh(&mut self) -> Result<()> {
