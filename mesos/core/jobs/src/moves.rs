@@ -18,12 +18,14 @@ impl Job {
             return;
         }
         let settling_time = self.spec().settling_time();
+        let healthy_for = self.spec().update.healthy_for.0;
         let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
         for instance in self.instances.values_mut() {
             // An instance that was already broken must not hold up a drain.
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
-            let is_awaited = has_worked && instance.failures < CRASH_LOOP_FAILURES;
+            let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
+            let is_awaited = is_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {

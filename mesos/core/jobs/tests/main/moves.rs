@@ -66,13 +66,16 @@ fn instance_that_was_broken_is_not_awaited() {
 }
 
 #[test]
-fn instance_that_keeps_crashing_is_not_awaited() {
-    let mut harness = started();
-    for _ in 0..2 {
-        let task = harness.tasks().remove(0);
-        harness.end_task(&task, TaskState::TaskFailed).run(10);
+fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
+    for (seconds, awaited) in [(0, 0), (30, 1)] {
+        let mut harness = started();
+        for _ in 0..2 {
+            let task = harness.tasks().remove(0);
+            harness.end_task(&task, TaskState::TaskFailed).run(10);
+        }
+        harness.run(seconds);
+        assert_eq!(harness.summary().healthy, 1);
+        migrate(harness.set("b", Condition::Normal));
+        assert_eq!(remaining(&harness), (0, awaited), "{seconds}");
     }
-    assert_eq!(harness.summary().healthy, 1);
-    migrate(harness.set("b", Condition::Normal));
-    assert_eq!(remaining(&harness), (0, 0));
 }
