@@ -16,7 +16,7 @@ use mesos_api::v1::{
     command_info, discovery_info, secret, value,
 };
 use mesos_task_options::TaskOptions;
-use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL};
+use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL, STOPS_FIRST_LABEL};
 use sha2::{Digest, Sha256};
 
 use crate::digests::ImageChoice;
@@ -151,6 +151,9 @@ impl Launch<'_> {
         }
         if let Some(run) = self.run {
             labels::add(&mut all, RUN_TIME_LABEL, &run.time.to_string());
+        }
+        if self.spec().update.stop_first {
+            labels::add(&mut all, STOPS_FIRST_LABEL, "true");
         }
         all
     }

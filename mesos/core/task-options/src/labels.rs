@@ -5,6 +5,10 @@ use mesos_api::v1::{Label, Labels};
 /// On a task: its `data` holds [`TaskOptions`](crate::TaskOptions).
 pub const OPTIONS_LABEL: &str = "mesos.ext.options";
 
+/// On a task: its framework stops it before it starts a successor. If the task's agent is deactivated, the master
+/// remembers the framework, so that a drain can ask it whether the move has finished.
+pub const STOPS_FIRST_LABEL: &str = "mesos.ext.stops_first";
+
 /// On an executor or a command task: the agent adds this label to each status of a task whose image it has from a
 /// registry. Its value there is the digest that the image's name stood for.
 pub const IMAGE_DIGEST_LABEL: &str = "mesos.ext.image_digest";

@@ -123,7 +123,7 @@ pub struct Agent {
     pub(crate) destroyed_volumes: DestroyedVolumes,
     /// The tasks that the master kills because their IDs are in use on another agent.
     pub(crate) duplicate_tasks: Vec<(FrameworkId, TaskId)>,
-    /// The frameworks that have killed tasks on the agent while it was deactivated.
+    /// The frameworks that had a task which stops first on the agent when it was deactivated.
     pub(crate) vacating: Vec<Arc<v1::FrameworkInfo>>,
     /// The number of disconnections and reconnections, used to detect stale timers.
     pub(crate) epoch: u64,

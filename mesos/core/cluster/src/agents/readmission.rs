@@ -54,7 +54,6 @@ impl Cluster {
         }
         let applies_operations = agent.capabilities.resource_provider;
         agent.reregistered_time = Some(cx.now);
-        agent.recover_vacating(&frameworks, &completed);
         agent.tasks = IdMap::with_capacity(frameworks.len());
         agent.used = IdMap::with_capacity(frameworks.len());
         let to = agent.peer.connection;
@@ -75,6 +74,7 @@ impl Cluster {
         let end = (TaskState::TaskGone, Reason::AgentReregistered);
         self.complete_unreachable_tasks(&id, end, "Unreachable agent re-registered without the task", cx);
         self.add_completed_tasks(&completed);
+        self.track_vacating(&id, &completed);
         self.announce_agent(&id, cx);
         let message = SlaveReregisteredMessage {
             slave_id: id.clone(),

@@ -168,7 +168,7 @@ impl Cluster {
             (false, true) => cx.allocate(Allocate::ActivateAgent(id.clone())),
             _ => {}
         }
-        self.track_vacating(id);
+        self.track_vacating(id, &[]);
         self.update_drain_tracking(id);
         self.kill_tasks_if_draining(id, cx);
     }

@@ -1,62 +1,49 @@
-//! Records which frameworks have killed their own tasks on a deactivated agent.
+//! Records which frameworks had a task with [`STOPS_FIRST_LABEL`] on an agent when it was deactivated.
 //!
-//! Such a framework may still be starting the replacements, so an empty agent does not prove that its work has moved.
+//! Such a task ends before its successor starts, so an empty agent does not prove that its work has moved.
 
 use std::sync::Arc;
 
-use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo, TaskState};
+use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
+use mesos_task_options::labels::{self, STOPS_FIRST_LABEL};
 
 use crate::agents::agent::Agent;
 use crate::agents::report::CompletedFramework;
 use crate::cluster::Cluster;
 use crate::snapshot::Snapshot;
+use crate::tasks::task::Task;
 
-impl Agent {
-    fn is_deactivated_without_drain(&self) -> bool {
-        self.deactivation.is_some_and(|it| it.drain.is_none())
-    }
-
-    fn add_vacating(&mut self, info: Arc<FrameworkInfo>) {
-        if self.vacating.iter().all(|known| known.id != info.id) {
-            self.vacating.push(info);
-        }
-    }
-
-    /// Rebuilds the record from the agent's report. The registry lacks the time of the deactivation, so earlier kills
-    /// count too. So does each running framework, because the report omits its completed tasks.
-    pub(crate) fn recover_vacating(
-        &mut self,
-        running: &[Arc<FrameworkInfo>],
-        completed: &[CompletedFramework],
-    ) {
-        if !self.is_deactivated_without_drain() {
-            return;
-        }
-        self.vacating = running.to_vec();
-        let has_killed = |framework: &&CompletedFramework| {
-            framework.tasks().iter().any(|task| task.state() == TaskState::TaskKilled)
-        };
-        for info in completed.iter().filter(has_killed).filter_map(CompletedFramework::info) {
-            self.add_vacating(Arc::new(info));
-        }
-    }
+fn stops_first(task: &Task) -> bool {
+    labels::has(task.info().labels.as_ref(), STOPS_FIRST_LABEL)
 }
 
 impl Cluster {
-    /// Updates an agent's record after a kill, or after a change of its deactivation.
-    pub(crate) fn track_vacating(&mut self, id: &AgentId) {
-        let Some(agent) = self.agent_mut(id) else { return };
-        if !agent.is_deactivated_without_drain() {
-            agent.vacating.clear();
-            return;
+    /// Updates an agent's record after its deactivation has changed, or after it has been readmitted with a report of
+    /// `completed` frameworks. All of their tasks count, because the registry lacks the time of the deactivation.
+    pub(crate) fn track_vacating(&mut self, id: &AgentId, completed: &[CompletedFramework]) {
+        let Some(agent) = self.agent(id) else { return };
+        let mut vacating = Vec::new();
+        if agent.deactivation.is_some_and(|it| it.drain.is_none()) {
+            vacating.clone_from(&agent.vacating);
+            vacating.extend(self.frameworks_that_stop_first(agent));
+            let departed = completed.iter().filter(|framework| framework.tasks().iter().any(stops_first));
+            vacating.extend(departed.filter_map(CompletedFramework::info).map(Arc::new));
+            vacating.sort_by(|one, other| one.id.cmp(&other.id));
+            vacating.dedup_by(|one, other| one.id == other.id);
         }
-        let killing: Vec<_> = agent.killed_tasks.keys().cloned().collect();
-        for framework in killing {
-            let Some(info) = self.framework(&framework).map(|it| Arc::clone(&it.info)) else { continue };
-            if let Some(agent) = self.agent_mut(id) {
-                agent.add_vacating(info);
+        if let Some(agent) = self.agent_mut(id) {
+            agent.vacating = vacating;
+        }
+    }
+
+    fn frameworks_that_stop_first(&self, agent: &Agent) -> Vec<Arc<FrameworkInfo>> {
+        let mut found = Vec::new();
+        for (framework, tasks) in agent.tasks.iter() {
+            if tasks.keys().any(|id| self.task(framework, id).is_some_and(|task| stops_first(task))) {
+                found.extend(self.framework(framework).map(|it| Arc::clone(&it.info)));
             }
         }
+        found
     }
 }
 

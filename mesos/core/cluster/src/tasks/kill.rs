@@ -41,7 +41,6 @@ impl Cluster {
         if let Some(agent) = self.agent_mut(&agent) {
             agent.killed_tasks.add(id.clone(), IdSet::of(kill.task_id.clone()));
         }
-        self.track_vacating(&agent);
         if let Some(to) = self.connected_agent(&agent) {
             let message = KillTaskMessage {
                 framework_id: id.clone(),

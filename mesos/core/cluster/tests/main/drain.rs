@@ -1,10 +1,12 @@
 //! DRAIN_AGENT, DEACTIVATE_AGENT and REACTIVATE_AGENT.
 
 use mesos_api::internal::{ExitedExecutorMessage, archive};
-use mesos_api::v1::scheduler::{Call, call};
+use mesos_api::v1::FrameworkId;
+use mesos_api::v1::scheduler::call;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, DrainConfig, DrainState, DurationInfo, FrameworkInfo, KillPolicy, TaskState};
 use mesos_cluster::{ConnectionId, FromAgent, Input, OperatorAction, OperatorError, SchedulerEvent, ToAgent};
+use mesos_task_options::labels::{self, STOPS_FIRST_LABEL};
 
 use crate::harness::*;
 
@@ -188,8 +190,15 @@ fn unknown_invalid_or_unauthorized_drain_requests_are_rejected() {
     }
 }
 
-fn kill(task: &str) -> Call {
-    Call::kill(call::Kill { task_id: task.into(), ..call::Kill::default() })
+/// Starts a framework with the task `t`, which has a label, and deactivates the agent.
+fn deactivate_with_task(world: &mut World, agent: &AgentId, label: &str) -> (FrameworkId, ConnectionId) {
+    let (id, connection) = world.framework(plain());
+    let offer = world.one_offer(&id);
+    let mut labelled = task("t", agent);
+    labels::add(&mut labelled.labels, label, "true");
+    world.accept(connection, &id, &[offer.id], vec![launch(vec![labelled])]);
+    done(world, OperatorAction::DeactivateAgent(agent.clone()));
+    (id, connection)
 }
 
 fn vacating(world: &World, agent: &AgentId) -> usize {
@@ -197,30 +206,26 @@ fn vacating(world: &World, agent: &AgentId) -> usize {
 }
 
 #[test]
-fn framework_is_vacating_from_a_kill_on_a_deactivated_agent_until_the_drain() {
-    let mut world = World::new();
-    let (agent, link) = world.agent("cpus:4;mem:1024");
-    let (id, connection) = world.framework(plain());
-    world.launch(connection, &id, &["before", "after"]);
-    for (task, expected) in [("before", 0), ("after", 1)] {
-        world.call(connection, &id, kill(task));
-        let uuid = world.update(link, &id, &agent, task, TaskState::TaskKilled);
-        world.acknowledge(connection, &id, &agent, task, &uuid);
+fn framework_whose_task_stops_first_is_vacating_until_the_drain() {
+    for (label, expected) in [(STOPS_FIRST_LABEL, 1), ("other", 0)] {
+        let mut world = World::new();
+        let (agent, link) = world.agent("cpus:4;mem:1024");
+        let (id, connection) = deactivate_with_task(&mut world, &agent, label);
         done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
-        assert_eq!(vacating(&world, &agent), expected, "{task}");
+        let uuid = world.update(link, &id, &agent, "t", TaskState::TaskKilled);
+        world.acknowledge(connection, &id, &agent, "t", &uuid);
+        done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
+        assert_eq!(vacating(&world, &agent), expected, "{label}");
+        done(&mut world, drain(&agent, DrainConfig::default()));
+        assert_eq!(vacating(&world, &agent), 0);
     }
-    done(&mut world, drain(&agent, DrainConfig::default()));
-    assert_eq!(vacating(&world, &agent), 0);
 }
 
 #[test]
-fn kill_in_progress_counts_as_vacating_until_a_reactivation_or_teardown() {
+fn reactivation_or_teardown_ends_vacating() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
-    let (id, connection) = world.framework(plain());
-    world.launch(connection, &id, &["t"]);
-    world.call(connection, &id, kill("t"));
-    done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
+    let (id, connection) = deactivate_with_task(&mut world, &agent, STOPS_FIRST_LABEL);
     done(&mut world, OperatorAction::ReactivateAgent(agent.clone()));
     assert_eq!(vacating(&world, &agent), 0);
     done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
@@ -230,21 +235,22 @@ fn kill_in_progress_counts_as_vacating_until_a_reactivation_or_teardown() {
 }
 
 #[test]
-fn new_master_takes_vacating_frameworks_from_the_killed_tasks_of_the_report() {
-    for (end, expected) in [(TaskState::TaskKilled, 1), (TaskState::TaskFinished, 0)] {
+fn new_master_takes_vacating_frameworks_from_the_agents_report() {
+    for (label, has_ended, expected) in
+        [(STOPS_FIRST_LABEL, false, 1), (STOPS_FIRST_LABEL, true, 1), ("other", true, 0)]
+    {
         let mut world = World::new();
         let (agent, link) = world.agent("cpus:4;mem:1024");
-        let (id, connection) = world.framework(plain());
-        world.launch(connection, &id, &["t"]);
-        done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
+        deactivate_with_task(&mut world, &agent, label);
         let mut message = world.reregistration_of(&agent);
-        let mut tasks = std::mem::take(&mut message.tasks);
-        tasks[0].state = end as i32;
-        let framework_info = message.frameworks.remove(0);
-        message.completed_frameworks.push(archive::Framework { framework_info, pid: None, tasks });
+        if has_ended {
+            let mut tasks = std::mem::take(&mut message.tasks);
+            tasks[0].state = TaskState::TaskKilled as i32;
+            let framework_info = message.frameworks.remove(0);
+            message.completed_frameworks.push(archive::Framework { framework_info, pid: None, tasks });
+        }
         world.fail_over();
         world.reregister(peer(link), message);
-        assert!(world.cluster.state().framework(&id).is_none());
-        assert_eq!(vacating(&world, &agent), expected, "{end:?}");
+        assert_eq!(vacating(&world, &agent), expected, "{label} {has_ended}");
     }
 }
