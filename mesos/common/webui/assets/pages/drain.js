@@ -13,7 +13,7 @@ import { ask, tell } from '../parts.js';
  */
 
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
-const UNCHECKED = 'The effect on some jobs could not be checked, because their job server is not trusted, not responding, or older than 0.1.3.';
+const UNCHECKED = 'The effect on some jobs could not be checked, because the agent is not registered, or their job server is not trusted, not responding, or older than 0.1.3.';
 const NO_SERVER = 'No job server has responded, so an earlier migration from this agent may be unfinished.';
 
 /** @type {(agent: Agent) => Promise<Verdict>} */
@@ -45,6 +45,7 @@ function describe(verdict, migrates) {
 /** @type {(agent: Agent) => Promise<void>} */
 export async function askToDrain(agent) {
   let verdict = await verdictOf(agent);
+  let hadMoves = false;
   const effects = h('span', {});
   const progress = h('b', { class: 'effect', role: 'status' });
   /** @type {(name: string) => HTMLInputElement} */
@@ -58,7 +59,7 @@ export async function askToDrain(agent) {
   /** @type {(form: {migrate?: string, force?: string, seconds: string}) => Promise<void>} */
   const run = async ({ migrate, force, seconds }) => {
     const hadDoubts = verdict.unchecked.length > 0;
-    const hadMoves = verdict.moves.length > 0;
+    hadMoves ||= verdict.moves.length > 0;
     verdict = await verdictOf(agent);
     draw();
     if (migrate && hadMoves && verdict.checked.length === 0) throw new Error(NO_SERVER);
