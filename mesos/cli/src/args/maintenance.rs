@@ -74,6 +74,9 @@ pub(crate) struct Drain {
     /// Drain even if a service then has fewer healthy instances than its min_healthy
     #[arg(long)]
     pub(crate) force: bool,
+    /// Fail instead of warning if a check needs the job server, and it does not respond
+    #[arg(long)]
+    pub(crate) require_job_server: bool,
     #[command(flatten)]
     pub(crate) job_servers: Addresses,
 }

@@ -1,5 +1,7 @@
 //! Resolves agent names given on the command line.
 
+use std::collections::BTreeSet;
+
 use anyhow::bail;
 use libprocess::Upid;
 use mesos_api::v1::AgentId;
@@ -12,6 +14,13 @@ use crate::short_id::is_id_or_short;
 /// Returns the registered agents.
 pub(super) async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
     Ok(master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents)
+}
+
+/// Returns those of the `selected` agents that are not registered.
+pub(super) async fn unregistered(master: &Api, selected: &[AgentId]) -> anyhow::Result<Vec<AgentId>> {
+    let registered: BTreeSet<_> =
+        agents(master).await?.into_iter().filter_map(|it| it.agent_info.id).collect();
+    Ok(selected.iter().filter(|id| !registered.contains(id)).cloned().collect())
 }
 
 /// Returns whether `name` is the agent's hostname, IP address, ID, short ID or a prefix of its ID.

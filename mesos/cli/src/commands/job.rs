@@ -2,6 +2,7 @@
 
 mod client;
 mod diff;
+mod drain_search;
 mod exec;
 mod explain;
 mod file;
@@ -21,8 +22,8 @@ use std::process::ExitCode;
 use super::show;
 use crate::args::job::Job;
 pub(super) use client::Client;
+pub(super) use drain_search::{JobSearch, job_frameworks};
 pub(super) use explain::explain;
-pub(super) use migration::{Affected, job_frameworks};
 use rollout::Action;
 
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {

@@ -1,5 +1,6 @@
 //! `mesos maintenance`.
 
+mod absent;
 mod drain;
 mod machines;
 

@@ -16,8 +16,13 @@ struct Setup {
 
 impl Setup {
     fn new(agents: usize) -> Self {
+        Self::with_master_flags(agents, &[])
+    }
+
+    fn with_master_flags(agents: usize, flags: &[&str]) -> Self {
         let port = mesos_testing::free_port();
-        let cluster = Cluster::separate(agents, &[&format!("--job_server_addresses=127.0.0.1:{port}")], &[]);
+        let trust = format!("--job_server_addresses=127.0.0.1:{port}");
+        let cluster = Cluster::separate(agents, &[flags, &[&trust]].concat(), &[]);
         let server = serve(&Shell::of(&cluster), port, "");
         Self { server, cluster, port, option: format!(" --server 127.0.0.1:{port}") }
     }
@@ -55,15 +60,20 @@ impl Setup {
 fn empty_agent_without_a_migration_is_drained_while_the_job_server_is_down() {
     let mut setup = Setup::new(1);
     let agent = setup.start_job(&[SERVICE]);
+    setup.shell().output(&format!("maintenance deactivate {agent}"));
     setup.shell().output(&format!("job stop web{}", setup.option));
     setup.until_agent_is_empty(0);
-    setup.shell().output(&format!("maintenance deactivate {agent}"));
     setup.server.kill();
+    setup.cluster.restart_master();
+    until("the agent", || setup.shell().output("agents").contains("deactivated").then_some(()));
 
     let verdict = get(setup.cluster.master(), &format!("/drain-verdict?agent={agent}")).json();
     assert_eq!(verdict["unchecked"], serde_json::json!([]));
+    setup
+        .shell()
+        .fails(&format!("{} --require-job-server", setup.drain(&agent)), "cannot reach the job server");
     let done = setup.shell().exits(&format!("{} --wait", setup.drain(&agent)), 0);
-    assert!(done.stderr.contains("cannot check for an unfinished migration"), "{done:?}");
+    assert!(done.stderr.contains("cannot check the effect on jobs"), "{done:?}");
 }
 
 #[test]
@@ -114,4 +124,53 @@ fn tasks_of_an_agent_that_has_not_reregistered_are_protected() {
     kill(setup.cluster.agent_pid(0), Signal::SIGCONT).unwrap();
     until("the agent", || setup.shell().output("agents").contains("deactivated").then_some(()));
     assert_eq!(setup.running("task_id"), tasks);
+}
+
+#[test]
+fn migration_without_a_job_server_waits_for_the_report_of_a_late_agent() {
+    let mut setup = Setup::new(1);
+    let agent = setup.start_job(&[SERVICE]);
+    kill(setup.cluster.agent_pid(0), Signal::SIGSTOP).unwrap();
+    setup.server.kill();
+    setup.cluster.restart_master();
+
+    let mut drain =
+        Daemon::spawn(&setup.cluster.scratch, "drain", setup.shell().command(&setup.drain(&agent)));
+    until("the wait", || drain.log().contains("waiting for the agents to reregister").then_some(()));
+    kill(setup.cluster.agent_pid(0), Signal::SIGCONT).unwrap();
+    assert!(!drain.wait().success());
+    assert!(drain.log().contains("cannot reach the job server"), "{}", drain.log());
+}
+
+#[test]
+fn absent_agent_is_drained_with_a_warning_while_the_job_server_is_down() {
+    let mut setup = Setup::new(1);
+    let agent = get(setup.cluster.master(), "/slaves").json()["slaves"][0]["id"].as_str().unwrap().to_owned();
+    setup.cluster.daemon().kill();
+    setup.cluster.agent_daemon(0).kill();
+    setup.server.kill();
+    setup.cluster.restart_master();
+
+    setup.shell().fails("maintenance drain typo --dry-run", "agent 'typo' not found");
+    for flag in ["--dry-run", "--migrate-timeout 1secs"] {
+        let strict = format!("{} {flag} --require-job-server", setup.drain(&agent));
+        setup.shell().fails(&strict, "cannot reach the job server");
+        let done = setup.shell().exits(&format!("{} {flag}", setup.drain(&agent)), 0);
+        assert!(done.stderr.contains("the master cannot list its tasks"), "{done:?}");
+    }
+}
+
+#[test]
+fn migration_waits_for_a_task_on_an_unreachable_agent() {
+    let setup = Setup::with_master_flags(1, &["--agent_ping_timeout=2secs", "--max_agent_ping_timeouts=3"]);
+    let agent = setup.start_job(&[SERVICE, "restart.unreachable_delay = '1h'"]);
+    let tasks = setup.running("task_id");
+    kill(setup.cluster.agent_pid(0), Signal::SIGSTOP).unwrap();
+    until("the loss", || setup.running("task_id").is_empty().then_some(()));
+
+    let preview = setup.shell().exits(&format!("{} --dry-run", setup.drain(&agent)), 0);
+    assert!(preview.stderr.contains("job web waits for an unreachable task"), "{preview:?}");
+    setup.shell().fails(&format!("{} --migrate-timeout 1secs", setup.drain(&agent)), "moving 1 of its tasks");
+    kill(setup.cluster.agent_pid(0), Signal::SIGCONT).unwrap();
+    until("the same task", || (setup.running("task_id") == tasks).then_some(()));
 }

@@ -34,7 +34,12 @@ fn drain_waits_until_a_moved_instance_is_healthy() {
     let command = shell.command(&format!("maintenance drain {agent} --migrate --wait"));
     let mut drain = Daemon::spawn(shell.scratch, "drain", command);
     until("the wait", || drain.log().contains("1 of its moved instances to become healthy").then_some(()));
+    until("the successor", || {
+        shell.json("job status web")["instances"][0]["agent_id"].as_str().filter(|it| *it != agent).map(drop)
+    });
     let repeated = format!("maintenance drain {agent} --migrate --migrate-timeout 1secs");
+    shell.fails(&repeated, "1 of its moved instances to become healthy");
+    shell.output(&format!("maintenance reactivate {agent}"));
     shell.fails(&repeated, "1 of its moved instances to become healthy");
     assert!(drain.is_running());
 

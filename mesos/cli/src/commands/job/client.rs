@@ -54,7 +54,7 @@ impl Client {
             api.probe(&api.url("/jobs/health")).await
         };
         let statuses = tokio::join!(status_at(address.clone()), status_at(address.with_port(DEFAULT_PORT)));
-        Ok(statuses.0 == Some(StatusCode::OK) || statuses.1.is_some())
+        Ok(statuses.0 == Some(StatusCode::OK) || statuses.1.is_some_and(|it| it != StatusCode::NOT_FOUND))
     }
 
     pub(super) async fn status(&self, job: &str) -> Result<Status> {

@@ -4,19 +4,15 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
-use libprocess::http::{HeaderMap, Method};
-use mesos_api::v1::master::Call;
-use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
+use mesos_api::v1::AgentId;
 use mesos_daemon::requests::encode;
+use mesos_jobs::Rollout;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceStatus, Interruption, Move, Status};
-use mesos_jobs::{FRAMEWORK_LABEL, Rollout};
+use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceStatus, Interruption, Move, Status, Summary};
 use serde_json::{Value, json};
 
 use super::client::{Client, NoJob};
-use crate::api::{Api, NotFound};
-use crate::args::Master;
-use crate::args::job::Addresses;
+use crate::api::NotFound;
 use crate::output::{note, plain};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -24,50 +20,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const QUERY_BYTES_MAX: usize = 8000;
 /// A number of agent IDs that fit into it.
 const AGENTS_PER_QUERY: usize = 100;
-
-/// Returns the frameworks that claim to be job servers.
-pub(crate) async fn job_frameworks(master: &Api) -> Result<BTreeSet<FrameworkId>> {
-    let frameworks =
-        master.call_master(Call::get_frameworks()).await?.get_frameworks.unwrap_or_default().frameworks;
-    let infos = frameworks.into_iter().map(|framework| framework.framework_info);
-    let has_label = |info: &FrameworkInfo| {
-        info.labels.iter().flat_map(|it| &it.labels).any(|it| it.key == FRAMEWORK_LABEL)
-    };
-    Ok(infos.filter(has_label).filter_map(|info| info.id).collect())
-}
-
-/// Returns the names of the jobs that have tasks on the agents, as far as the master knows.
-async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<String>> {
-    let job_servers = job_frameworks(master).await?;
-    if job_servers.is_empty() {
-        return Ok(BTreeSet::new());
-    }
-    let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
-    tasks.retain(|task| job_servers.contains(&task.framework_id) && agents.contains(&task.agent_id));
-    Ok(tasks.iter().filter_map(|task| task.task_id.value.split('.').next()).map(str::to_owned).collect())
-}
-
-/// Returns whether one of the agents has yet to report its tasks to a new master.
-async fn any_is_recovered(master: &Api, agents: &[AgentId]) -> Result<bool> {
-    let known = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default();
-    Ok(known.recovered_agents.iter().filter_map(|info| info.id.as_ref()).any(|id| agents.contains(id)))
-}
-
-/// Returns whether the master reports that a job server has stopped a task on one of the deactivated agents.
-async fn any_is_vacated(master: &Api, agents: &[AgentId]) -> bool {
-    let sent = master.send_to_leader(Method::GET, "/job-servers", &HeaderMap::new(), &[]).await;
-    // An older master lacks the route or the field, and an operator can disable the route.
-    let Ok((leader, response)) = sent else { return false };
-    let body = leader.read(response).await.unwrap_or_default();
-    let listed: Value = serde_json::from_slice(&body).unwrap_or_default();
-    let mut vacated = listed["vacated_agents"].as_array().into_iter().flatten();
-    vacated.any(|id| agents.iter().any(|agent| *id == agent.value))
-}
-
-/// Returns whether the cluster has a job server. A new master does not know one without tasks until it subscribes.
-async fn has_job_server(master: &Api, servers: &Addresses, login: &Master) -> Result<bool> {
-    Ok(!job_frameworks(master).await?.is_empty() || Client::has_server(servers, login).await?)
-}
 
 /// The jobs that have tasks on the agents of a drain.
 pub(crate) struct Affected {
@@ -77,27 +29,18 @@ pub(crate) struct Affected {
 }
 
 impl Affected {
-    /// Returns `None` if the master knows that no job has a task on the agents, without contacting a job server.
-    pub(crate) async fn find(
-        master: &Api,
-        servers: &Addresses,
-        login: &Master,
-        agents: &[AgentId],
-    ) -> Result<Option<Self>> {
-        let must_ask =
-            any_is_recovered(master, agents).await? && has_job_server(master, servers, login).await?;
-        let mut names = jobs_on(master, agents).await?;
-        if names.is_empty() && !must_ask {
-            return Ok(None);
-        }
-        let mut affected = Self::new(Client::at(servers, login).await?, agents);
-        if must_ask {
-            let effects = affected.verdicts().await?.into_iter().flat_map(|verdict| verdict.effects);
-            names.extend(effects.map(|effect| effect.job));
-        }
+    pub(super) fn new(client: Client, agents: &[AgentId]) -> Self {
+        Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs: Vec::new() }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.jobs.is_empty()
+    }
+
+    pub(super) async fn add_jobs(&mut self, names: BTreeSet<String>) -> Result<()> {
         for name in names {
-            match affected.client.status(&name).await {
-                Ok(status) => affected.jobs.push(status),
+            match self.client.status(&name).await {
+                Ok(status) => self.jobs.push(status),
                 Err(error) if error.is::<NoJob>() => {
                     note(&plain(&format!(
                         "warning: this job server does not show job {name}, so it is not protected"
@@ -106,31 +49,19 @@ impl Affected {
                 Err(error) => return Err(error),
             }
         }
-        Ok(Some(affected))
+        Ok(())
     }
 
-    /// Returns a way to wait for the instances that have already left the agents. Returns `None` if no job server
-    /// responds, unless the master has seen an instance leave.
-    pub(crate) async fn without_tasks(
-        master: &Api,
-        servers: &Addresses,
-        login: &Master,
-        agents: &[AgentId],
-    ) -> Result<Option<Self>> {
-        let is_vacated = any_is_vacated(master, agents).await;
-        if !is_vacated && !has_job_server(master, servers, login).await? {
-            return Ok(None);
+    /// Adds the jobs that have a task on the agents according to the server, which can be of any release.
+    pub(super) async fn search_all_jobs(&mut self) -> Result<()> {
+        for summary in self.client.get::<Vec<Summary>>("jobs").await? {
+            match self.client.status(&summary.name).await {
+                Ok(job) if self.tasks_left(&job) > 0 => self.jobs.push(job),
+                Err(error) if !error.is::<NoJob>() => return Err(error),
+                _ => {}
+            }
         }
-        let affected = Self::new(Client::at(servers, login).await?, agents);
-        if !is_vacated && let Err(error) = affected.verdicts().await {
-            note(&plain(&format!("warning: cannot check for an unfinished migration: {error:#}")));
-            return Ok(None);
-        }
-        Ok(Some(affected))
-    }
-
-    fn new(client: Client, agents: &[AgentId]) -> Self {
-        Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs: Vec::new() }
+        Ok(())
     }
 
     fn tasks_left(&self, job: &Status) -> usize {
@@ -138,6 +69,13 @@ impl Affected {
             row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
         };
         job.instances.iter().filter(is_drained).count()
+    }
+
+    /// Returns the jobs that wait for an unreachable task on the agents. [`effects`](Self::effects) omits such tasks.
+    pub(crate) fn with_unreachable_tasks(&self) -> impl Iterator<Item = &str> {
+        let reachable = |job: &Status| job.drain_effect(&self.agents).map_or(0, |effect| effect.tasks);
+        let waiting = self.jobs.iter().filter(move |job| self.tasks_left(job) > reachable(job));
+        waiting.map(|job| job.summary.name.as_str())
     }
 
     pub(crate) fn effects(&self) -> Vec<DrainEffect> {
@@ -174,7 +112,7 @@ impl Affected {
     }
 
     /// Returns a verdict for each group of agents that fits into a request.
-    async fn verdicts(&self) -> Result<Vec<DrainVerdict>> {
+    pub(super) async fn verdicts(&self) -> Result<Vec<DrainVerdict>> {
         let mut verdicts = Vec::new();
         for agents in self.agents.chunks(AGENTS_PER_QUERY) {
             verdicts.extend(self.verdict(agents).await?);

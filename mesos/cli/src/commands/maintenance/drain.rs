@@ -11,12 +11,12 @@ use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, DrainState, DurationInfo};
 use mesos_jobs::view::{DrainEffect, Interruption, Migration};
 
-use super::nanoseconds;
+use super::{absent, nanoseconds};
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
-use crate::commands::agent_name::{agents, find};
-use crate::commands::job::{Affected, job_frameworks};
+use crate::commands::agent_name::{agents, find, unregistered};
+use crate::commands::job::{JobSearch, job_frameworks};
 use crate::commands::list;
 use crate::output::{line, note, plain, print, table};
 
@@ -39,12 +39,14 @@ pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     } else if !args.force {
         protect_jobs(&master, &drained, &args).await?;
     }
+    let unregistered = unregistered(&master, &drained).await?;
     let max_grace_period = args.grace_period.map(|it| DurationInfo { nanoseconds: nanoseconds(it) });
     let mark_gone = args.gone.then_some(true);
     send(&master, &drained, |agent_id| {
         Call::drain_agent(DrainAgent { agent_id, max_grace_period, mark_gone })
     })
     .await?;
+    absent::warn(&unregistered);
     while args.wait && !are_drained(&agents(&master).await?, &drained, args.gone)? {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -68,18 +70,17 @@ async fn warn_of_stranded_volumes(master: &Api, drained: &[AgentId]) -> anyhow::
     Ok(())
 }
 
-async fn affected_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<Option<Affected>> {
-    Affected::find(master, &args.job_servers, &args.what.master, agents).await
-}
-
-async fn interruptions(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<Vec<Interruption>> {
-    match affected_jobs(master, agents, args).await? {
+async fn interruptions(jobs: &JobSearch<'_>) -> anyhow::Result<Vec<Interruption>> {
+    match jobs.with_tasks().await? {
         Some(affected) => affected.interruptions().await,
         None => Ok(Vec::new()),
     }
 }
 
 async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
+    absent::require_known(master, agents).await?;
+    let unregistered = unregistered(master, agents).await?;
+    absent::warn(&unregistered);
     let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
     tasks.retain(|task| agents.contains(&task.agent_id) && !task.state().is_terminal());
     let of_jobs = job_frameworks(master).await?;
@@ -89,9 +90,18 @@ async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
             "warning: the drain also kills the tasks of other frameworks: {others}; see 'mesos tasks'"
         ));
     }
-    let Some(affected) = affected_jobs(master, agents, args).await? else {
-        return line("no job has a task on these agents");
+    let jobs = JobSearch::new(master, agents, args);
+    let Some(affected) = jobs.with_tasks().await? else {
+        if args.migrate {
+            // This fails if the migration would need a job server that is down.
+            jobs.without_tasks().await?;
+        }
+        let subject = if unregistered.is_empty() { "no job has" } else { "no job is known to have" };
+        return line(&format!("{subject} a task on these agents"));
     };
+    for job in affected.with_unreachable_tasks() {
+        note(&plain(&format!("warning: job {job} waits for an unreachable task on these agents")));
+    }
     let row = |effect: DrainEffect| {
         let outcome = match effect.migration {
             Migration::Moves => "the tasks move first; the drain waits until other agents take them",
@@ -111,27 +121,25 @@ async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
 
 /// Fails if killing the agents' tasks would break a limit that a job file sets.
 async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
-    match interruptions(master, agents, args).await {
+    let jobs = JobSearch::new(master, agents, args);
+    match interruptions(&jobs).await {
         Ok(found) => check(&found, UNPROTECTED),
-        Err(error) => {
-            // An agent must be drainable while the job server is down.
-            note(&format!("warning: cannot check the effect on jobs: {error:#}"));
-            Ok(())
-        }
+        Err(error) => jobs.go_on_despite(error),
     }
 }
 
 async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
-    let mut unavoidable = interruptions(master, agents, args).await?;
+    absent::await_reregistration(master, agents, args.migrate_timeout).await?;
+    let jobs = JobSearch::new(master, agents, args);
+    let mut unavoidable = interruptions(&jobs).await?;
     unavoidable.retain(|interruption| interruption.is_pinned && !args.force);
     check(&unavoidable, PINNED)?;
-    let may_be_repeated = may_have_begun_migration(master, agents).await?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
     // More tasks may have been launched until now.
     let migrated = async {
-        let mut affected = affected_jobs(master, agents, args).await?;
-        if affected.is_none() && may_be_repeated {
-            affected = Affected::without_tasks(master, &args.job_servers, &args.what.master, agents).await?;
+        let mut affected = jobs.with_tasks().await?;
+        if affected.is_none() {
+            affected = jobs.without_tasks().await?;
         }
         match affected {
             Some(mut affected) => affected.migrate(args.migrate_timeout).await,
@@ -139,15 +147,9 @@ async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow:
         }
     };
     migrated.await.context(
-        "the agents are deactivated but not drained; repeat the command, or run 'mesos maintenance reactivate'",
+        "the agents are deactivated but not drained; repeat the command, omit --migrate to drain them at once, or run \
+         'mesos maintenance reactivate'",
     )
-}
-
-/// Returns whether one of the agents is deactivated but not drained, as a migration leaves it if it is interrupted.
-async fn may_have_begun_migration(master: &Api, drained: &[AgentId]) -> anyhow::Result<bool> {
-    let is_selected = |agent: &&Agent| agent.agent_info.id.as_ref().is_some_and(|id| drained.contains(id));
-    let all = agents(master).await?;
-    Ok(all.iter().filter(is_selected).any(|agent| agent.deactivated() && agent.drain_info.is_none()))
 }
 
 /// Fails for a limit that a job file sets, and warns about other interruptions.

@@ -1,0 +1,123 @@
+//! Finds the jobs that a drain affects, and decides whether it can go on without their server.
+
+use std::collections::BTreeSet;
+use std::sync::Once;
+
+use anyhow::{Error, Result};
+use libprocess::http::{HeaderMap, Method};
+use mesos_api::v1::master::Call;
+use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
+use mesos_jobs::FRAMEWORK_LABEL;
+use serde_json::Value;
+
+use super::client::Client;
+use super::migration::Affected;
+use crate::api::Api;
+use crate::args::maintenance::Drain;
+use crate::commands::agent_name::unregistered;
+use crate::output::{note, plain};
+
+/// The search for the jobs on the agents of one drain.
+pub(crate) struct JobSearch<'a> {
+    master: &'a Api,
+    agents: &'a [AgentId],
+    args: &'a Drain,
+    warning: Once,
+}
+
+impl<'a> JobSearch<'a> {
+    pub(crate) fn new(master: &'a Api, agents: &'a [AgentId], args: &'a Drain) -> Self {
+        Self { master, agents, args, warning: Once::new() }
+    }
+
+    /// Returns `None` if no job is known to have a task on the agents.
+    pub(crate) async fn with_tasks(&self) -> Result<Option<Affected>> {
+        // Only the job server knows the tasks of an agent that is not registered.
+        if !unregistered(self.master, self.agents).await?.is_empty() && self.has_server().await? {
+            let mut affected = self.connect().await?;
+            match affected.search_all_jobs().await {
+                Ok(()) if affected.is_empty() => {}
+                Ok(()) => return Ok(Some(affected)),
+                Err(error) => self.go_on_despite(error)?,
+            }
+        }
+        let names = jobs_on(self.master, self.agents).await?;
+        if names.is_empty() {
+            return Ok(None);
+        }
+        let mut affected = self.connect().await?;
+        affected.add_jobs(names).await?;
+        Ok(Some(affected))
+    }
+
+    /// Returns a way to wait for the instances that have already left the agents. Returns `None` if no job server
+    /// responds, unless an instance with `update.stop_first` may be among them.
+    pub(crate) async fn without_tasks(&self) -> Result<Option<Affected>> {
+        let is_vacated = any_is_vacated(self.master, self.agents).await;
+        if !is_vacated && !self.has_server().await? {
+            return Ok(None);
+        }
+        let affected = self.connect().await?;
+        match affected.verdicts().await {
+            Ok(_) => Ok(Some(affected)),
+            Err(error) if is_vacated => Err(error),
+            Err(error) => self.go_on_despite(error).map(|()| None),
+        }
+    }
+
+    /// Only warns by default, because an agent must be drainable while the job server is down.
+    pub(crate) fn go_on_despite(&self, error: Error) -> Result<()> {
+        if self.args.require_job_server {
+            return Err(error);
+        }
+        self.warning
+            .call_once(|| note(&plain(&format!("warning: cannot check the effect on jobs: {error:#}"))));
+        Ok(())
+    }
+
+    async fn has_server(&self) -> Result<bool> {
+        if self.args.require_job_server || !job_frameworks(self.master).await?.is_empty() {
+            return Ok(true);
+        }
+        // A new master does not know a server without tasks until it subscribes again.
+        Client::has_server(&self.args.job_servers, &self.args.what.master).await
+    }
+
+    async fn connect(&self) -> Result<Affected> {
+        let client = Client::at(&self.args.job_servers, &self.args.what.master).await?;
+        Ok(Affected::new(client, self.agents))
+    }
+}
+
+/// Returns the frameworks that claim to be job servers.
+pub(crate) async fn job_frameworks(master: &Api) -> Result<BTreeSet<FrameworkId>> {
+    let frameworks =
+        master.call_master(Call::get_frameworks()).await?.get_frameworks.unwrap_or_default().frameworks;
+    let infos = frameworks.into_iter().map(|framework| framework.framework_info);
+    let has_label = |info: &FrameworkInfo| {
+        info.labels.iter().flat_map(|it| &it.labels).any(|it| it.key == FRAMEWORK_LABEL)
+    };
+    Ok(infos.filter(has_label).filter_map(|info| info.id).collect())
+}
+
+/// Returns the names of the jobs that have tasks on the agents, as far as the master knows.
+async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<String>> {
+    let job_servers = job_frameworks(master).await?;
+    if job_servers.is_empty() {
+        return Ok(BTreeSet::new());
+    }
+    let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
+    tasks.retain(|task| job_servers.contains(&task.framework_id) && agents.contains(&task.agent_id));
+    Ok(tasks.iter().filter_map(|task| task.task_id.value.split('.').next()).map(str::to_owned).collect())
+}
+
+/// Returns whether the master reports that a task with `update.stop_first` may have left one of the agents.
+async fn any_is_vacated(master: &Api, agents: &[AgentId]) -> bool {
+    let sent = master.send_to_leader(Method::GET, "/job-servers", &HeaderMap::new(), &[]).await;
+    // An older master lacks the route or the field, and an operator can disable the route.
+    let Ok((leader, response)) = sent else { return false };
+    let body = leader.read(response).await.unwrap_or_default();
+    let listed: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let mut vacated = listed["vacated_agents"].as_array().into_iter().flatten();
+    vacated.any(|id| agents.iter().any(|agent| *id == agent.value))
+}

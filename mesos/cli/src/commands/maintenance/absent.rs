@@ -1,0 +1,61 @@
+//! Drains of agents that are not registered, whose tasks the master does not know.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, bail};
+use mesos_api::ext::v1 as ext;
+use mesos_api::ext::v1::response::list_absent_agents::agent::State;
+use mesos_api::v1::AgentId;
+use mesos_api::v1::master::Call;
+
+use crate::api::Api;
+use crate::commands::agent_name::unregistered;
+use crate::output::{note, plain};
+
+/// Long enough for a working agent to find a new master, without holding up the drain of a broken one.
+const REREGISTRATION_WAIT_MAX: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Gives the agents that a new master expects some time to report their tasks.
+pub(super) async fn await_reregistration(master: &Api, agents: &[AgentId], limit: Duration) -> Result<()> {
+    if !any_is_expected(master, agents).await? {
+        return Ok(());
+    }
+    note("waiting for the agents to reregister with the new master");
+    let deadline = Instant::now() + limit.min(REREGISTRATION_WAIT_MAX);
+    while Instant::now() < deadline && any_is_expected(master, agents).await? {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Ok(())
+}
+
+async fn any_is_expected(master: &Api, agents: &[AgentId]) -> Result<bool> {
+    let known = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default();
+    Ok(known.recovered_agents.iter().filter_map(|info| info.id.as_ref()).any(|id| agents.contains(id)))
+}
+
+/// Fails for an agent that the master would refuse to drain.
+pub(super) async fn require_known(master: &Api, agents: &[AgentId]) -> Result<()> {
+    let unregistered = unregistered(master, agents).await?;
+    if unregistered.is_empty() {
+        return Ok(());
+    }
+    let list = ext::Call { r#type: Some(ext::call::Type::ListAbsentAgents.into()), ..ext::Call::default() };
+    let absent = master.call_extension(&list).await?.list_absent_agents.unwrap_or_default().agents;
+    for id in unregistered {
+        if !absent.iter().any(|agent| agent.agent_id == id && agent.state() != State::Gone) {
+            bail!("agent '{id}' not found; name an agent that is not registered by its full ID");
+        }
+    }
+    Ok(())
+}
+
+/// Warns of each of the agents that is not registered.
+pub(super) fn warn(unregistered: &[AgentId]) {
+    for id in unregistered {
+        note(&plain(&format!(
+            "warning: agent {id} is not registered, so the master cannot list its tasks; the drain kills those that \
+             it has when it returns, unless you reactivate it first"
+        )));
+    }
+}
