@@ -74,7 +74,7 @@ pub(crate) struct Drain {
     /// Drain even if a service then has fewer healthy instances than its min_healthy
     #[arg(long)]
     pub(crate) force: bool,
-    /// Fail instead of warning if a check needs the job server, and it does not respond
+    /// Fail instead of warning if the job server cannot show the effect on the jobs
     #[arg(long)]
     pub(crate) require_job_server: bool,
     #[command(flatten)]

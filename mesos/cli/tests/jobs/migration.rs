@@ -1,4 +1,4 @@
-//! Migrations while the job server or the master restarts.
+//! Migrations while the cluster changes, and while the job server or an agent is absent.
 
 use nix::sys::signal::{Signal, kill};
 
@@ -158,6 +158,9 @@ fn absent_agent_is_drained_with_a_warning_while_the_job_server_is_down() {
         let done = setup.shell().exits(&format!("{} {flag}", setup.drain(&agent)), 0);
         assert!(done.stderr.contains("the master cannot list its tasks"), "{done:?}");
     }
+    for text in ["cannot list the persistent volumes", "not gone yet"] {
+        setup.shell().fails(&format!("maintenance drain {agent} --force --gone --wait"), text);
+    }
 }
 
 #[test]
@@ -173,4 +176,71 @@ fn migration_waits_for_a_task_on_an_unreachable_agent() {
     setup.shell().fails(&format!("{} --migrate-timeout 1secs", setup.drain(&agent)), "moving 1 of its tasks");
     kill(setup.cluster.agent_pid(0), Signal::SIGCONT).unwrap();
     until("the same task", || (setup.running("task_id") == tasks).then_some(()));
+}
+
+#[test]
+fn migration_includes_the_tasks_that_return_with_their_agent() {
+    let setup = Setup::with_master_flags(1, &["--agent_ping_timeout=2secs", "--max_agent_ping_timeouts=3"]);
+    let shell = setup.shell();
+    let agent = setup.start_job(&[SERVICE]);
+    let tasks = setup.running("task_id");
+    write(&shell, "patient", &[SERVICE, "restart.unreachable_delay = '1h'"]);
+    shell.output(&format!("job apply patient.toml{}", setup.option));
+    kill(setup.cluster.agent_pid(0), Signal::SIGSTOP).unwrap();
+    until("the loss", || setup.running("task_id").is_empty().then_some(()));
+    let drain = Daemon::spawn(shell.scratch, "drain", shell.command(&setup.drain(&agent)));
+    until("the wait", || drain.log().contains("job patient: moving").then_some(()));
+
+    kill(setup.cluster.agent_pid(0), Signal::SIGCONT).unwrap();
+    until("the same task", || (setup.running("task_id") == tasks).then_some(()));
+    shell.output(&format!("job stop patient{}", setup.option));
+    until("the second wait", || drain.log().contains("job web: moving").then_some(()));
+    assert_eq!(setup.running("task_id"), tasks);
+}
+
+#[test]
+fn min_healthy_is_checked_again_after_the_wait() {
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    let pair = [SERVICE, "count = 2", "placement.max_per_agent = 1"];
+    let volume = ["role = 'db'", "update.min_healthy = 1", "volumes = [{ path = 'data', size = '8MB' }]"];
+    write(&shell, "db", &[&pair[..], &volume].concat());
+    write(&shell, "immovable", &pair);
+    shell.output("job apply db.toml");
+    shell.output("job apply immovable.toml");
+    let agents = running(&shell, "db", "agent_id");
+    let task = running(&shell, "db", "task_id").remove(0);
+    let command = shell.command(&format!("maintenance drain {} --migrate", agents[0]));
+    let mut drain = Daemon::spawn(shell.scratch, "drain", command);
+    until("the wait", || drain.log().contains("job immovable: moving").then_some(()));
+    let browser = Browser::start();
+    if let Some(browser) = &browser {
+        super::webui::open_drain_dialog(browser, &cluster, &agents[0]);
+        browser.shows("immovable: 1 task is moved first");
+        browser.run("document.querySelector('dialog [type=submit]').click()");
+        browser.shows("waits for immovable");
+    }
+
+    shell.output(&format!("maintenance drain {} --wait", agents[1]));
+    shell.output("job stop immovable");
+    assert!(!drain.wait().success());
+    assert!(drain.log().contains("its min_healthy is 1"), "{}", drain.log());
+    if let Some(browser) = &browser {
+        browser.shows("would now go below its min_healthy");
+    }
+    assert_eq!(running(&shell, "db", "task_id"), [task]);
+}
+
+#[test]
+fn job_of_another_server_or_a_mistyped_agent_stops_the_drain_before_any_change() {
+    let setup = Setup::new(1);
+    let shell = setup.shell();
+    let agent = setup.start_job(&[SERVICE]);
+    let port = mesos_testing::free_port();
+    let _other = serve(&shell, port, " --framework_name=other");
+    let strict = format!("maintenance drain {agent} --require-job-server --server 127.0.0.1:{port}");
+    shell.fails(&strict, "does not show job web");
+    shell.fails(&format!("{strict} --migrate"), "does not show job web");
+    shell.fails(&format!("maintenance drain {agent} typo --force"), "agent 'typo' not found");
+    assert_eq!(get(setup.cluster.master(), "/slaves").json()["slaves"][0]["active"], true);
 }

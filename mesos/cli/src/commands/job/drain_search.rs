@@ -1,13 +1,13 @@
 //! Finds the jobs that a drain affects, and decides whether it can go on without their server.
 
 use std::collections::BTreeSet;
-use std::sync::Once;
 
-use anyhow::{Error, Result};
+use anyhow::{Error, Result, bail};
 use libprocess::http::{HeaderMap, Method};
 use mesos_api::v1::master::Call;
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
 use mesos_jobs::FRAMEWORK_LABEL;
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::client::Client;
@@ -22,56 +22,90 @@ pub(crate) struct JobSearch<'a> {
     master: &'a Api,
     agents: &'a [AgentId],
     args: &'a Drain,
-    warning: Once,
+    warnings: Mutex<BTreeSet<String>>,
 }
 
 impl<'a> JobSearch<'a> {
     pub(crate) fn new(master: &'a Api, agents: &'a [AgentId], args: &'a Drain) -> Self {
-        Self { master, agents, args, warning: Once::new() }
+        Self { master, agents, args, warnings: Mutex::default() }
     }
 
     /// Returns `None` if no job is known to have a task on the agents.
     pub(crate) async fn with_tasks(&self) -> Result<Option<Affected>> {
-        // Only the job server knows the tasks of an agent that is not registered.
-        if !unregistered(self.master, self.agents).await?.is_empty() && self.has_server().await? {
-            let mut affected = self.connect().await?;
-            match affected.search_all_jobs().await {
-                Ok(()) if affected.is_empty() => {}
-                Ok(()) => return Ok(Some(affected)),
-                Err(error) => self.go_on_despite(error)?,
+        let found = self.on_unregistered_agents().await?;
+        let names = jobs_on(self.master, self.agents).await?;
+        let mut affected = match found {
+            Some(affected) => affected,
+            None if names.is_empty() => return Ok(None),
+            None => self.connect().await?,
+        };
+        for name in names {
+            if !affected.add_job(&name).await? {
+                self.go_on_despite(&format!(
+                    "this job server does not show job {name}, so it is not protected"
+                ))?;
             }
         }
-        let names = jobs_on(self.master, self.agents).await?;
-        if names.is_empty() {
+        for job in affected.with_unreachable_tasks() {
+            self.warn(&format!("job {job} waits for an unreachable task on these agents"));
+        }
+        Ok(Some(affected))
+    }
+
+    /// Only the job server knows the tasks of an agent that is not registered.
+    async fn on_unregistered_agents(&self) -> Result<Option<Affected>> {
+        if unregistered(self.master, self.agents).await?.is_empty() || !self.has_server().await? {
             return Ok(None);
         }
+        self.expect_one_server().await?;
         let mut affected = self.connect().await?;
-        affected.add_jobs(names).await?;
-        Ok(Some(affected))
+        match affected.search_all_jobs().await {
+            Ok(()) => Ok(Some(affected).filter(|it| !it.is_empty())),
+            Err(error) => self.go_on_unchecked(&error).map(|()| None),
+        }
     }
 
     /// Returns a way to wait for the instances that have already left the agents. Returns `None` if no job server
     /// responds, unless an instance with `update.stop_first` may be among them.
     pub(crate) async fn without_tasks(&self) -> Result<Option<Affected>> {
         let is_vacated = any_is_vacated(self.master, self.agents).await;
-        if !is_vacated && !self.has_server().await? {
+        if is_vacated {
+            self.expect_one_server().await?;
+        } else if !self.has_server().await? {
             return Ok(None);
         }
         let affected = self.connect().await?;
         match affected.verdicts().await {
             Ok(_) => Ok(Some(affected)),
             Err(error) if is_vacated => Err(error),
-            Err(error) => self.go_on_despite(error).map(|()| None),
+            Err(error) => self.go_on_unchecked(&error).map(|()| None),
         }
     }
 
     /// Only warns by default, because an agent must be drainable while the job server is down.
-    pub(crate) fn go_on_despite(&self, error: Error) -> Result<()> {
+    pub(crate) fn go_on_unchecked(&self, error: &Error) -> Result<()> {
+        self.go_on_despite(&format!("cannot check the effect on jobs: {error:#}"))
+    }
+
+    fn go_on_despite(&self, problem: &str) -> Result<()> {
         if self.args.require_job_server {
-            return Err(error);
+            bail!(plain(problem));
         }
-        self.warning
-            .call_once(|| note(&plain(&format!("warning: cannot check the effect on jobs: {error:#}"))));
+        self.warn(problem);
+        Ok(())
+    }
+
+    /// Prints each warning once, although a migration repeats its checks.
+    pub(crate) fn warn(&self, text: &str) {
+        if self.warnings.lock().insert(text.to_owned()) {
+            note(&plain(&format!("warning: {text}")));
+        }
+    }
+
+    async fn expect_one_server(&self) -> Result<()> {
+        if job_frameworks(self.master).await?.len() > 1 {
+            self.go_on_despite("the cluster has several job servers, and the jobs of only one are checked")?;
+        }
         Ok(())
     }
 
@@ -108,6 +142,7 @@ async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<String>> {
     }
     let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
     tasks.retain(|task| job_servers.contains(&task.framework_id) && agents.contains(&task.agent_id));
+    tasks.retain(|task| !task.state().is_terminal());
     Ok(tasks.iter().filter_map(|task| task.task_id.value.split('.').next()).map(str::to_owned).collect())
 }
 

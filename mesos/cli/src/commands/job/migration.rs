@@ -37,19 +37,16 @@ impl Affected {
         self.jobs.is_empty()
     }
 
-    pub(super) async fn add_jobs(&mut self, names: BTreeSet<String>) -> Result<()> {
-        for name in names {
-            match self.client.status(&name).await {
+    /// Adds a job, and returns whether the server shows it.
+    pub(super) async fn add_job(&mut self, name: &str) -> Result<bool> {
+        if self.jobs.iter().all(|job| job.summary.name != name) {
+            match self.client.status(name).await {
                 Ok(status) => self.jobs.push(status),
-                Err(error) if error.is::<NoJob>() => {
-                    note(&plain(&format!(
-                        "warning: this job server does not show job {name}, so it is not protected"
-                    )));
-                }
+                Err(error) if error.is::<NoJob>() => return Ok(false),
                 Err(error) => return Err(error),
             }
         }
-        Ok(())
+        Ok(true)
     }
 
     /// Adds the jobs that have a task on the agents according to the server, which can be of any release.
@@ -121,8 +118,8 @@ impl Affected {
     }
 
     /// Moves the services without volumes off the agents, which must be deactivated, and waits for their batch tasks.
-    pub(crate) async fn migrate(&mut self, limit: Duration) -> Result<()> {
-        let began = Instant::now();
+    /// Returns whether it had to wait.
+    pub(crate) async fn migrate(&mut self, began: Instant, limit: Duration) -> Result<bool> {
         let mut printed = BTreeSet::new();
         loop {
             let mut remaining = Vec::new();
@@ -131,7 +128,7 @@ impl Affected {
             }
             remaining.extend(self.unfinished_moves().await?);
             if remaining.is_empty() {
-                return Ok(());
+                return Ok(!printed.is_empty());
             }
             if began.elapsed() >= limit {
                 bail!("timed out after {}: {}", stout::duration::format(limit), remaining.join("; "));
@@ -156,6 +153,10 @@ impl Affected {
         }
         if !is_service {
             return Ok(Some(plain(&format!("job {name}: waiting for {left} of its tasks to end"))));
+        }
+        let has_only_unreachable_tasks = job.drain_effect(&self.agents).is_none();
+        if job.summary.count == 0 && has_only_unreachable_tasks {
+            return Ok(None);
         }
         // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
         let body = json!({ "agents": self.agents }).to_string();

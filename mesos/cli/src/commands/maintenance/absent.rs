@@ -34,20 +34,33 @@ async fn any_is_expected(master: &Api, agents: &[AgentId]) -> Result<bool> {
     Ok(known.recovered_agents.iter().filter_map(|info| info.id.as_ref()).any(|id| agents.contains(id)))
 }
 
+/// Returns the agents that are not registered but can return, unless the master cannot tell, as Apache Mesos cannot.
+async fn may_return(master: &Api) -> Option<Vec<AgentId>> {
+    let list = ext::Call { r#type: Some(ext::call::Type::ListAbsentAgents.into()), ..ext::Call::default() };
+    let absent = master.call_extension(&list).await.ok()?.list_absent_agents.unwrap_or_default().agents;
+    Some(
+        absent.into_iter().filter(|agent| agent.state() != State::Gone).map(|agent| agent.agent_id).collect(),
+    )
+}
+
 /// Fails for an agent that the master would refuse to drain.
 pub(super) async fn require_known(master: &Api, agents: &[AgentId]) -> Result<()> {
-    let unregistered = unregistered(master, agents).await?;
-    if unregistered.is_empty() {
-        return Ok(());
+    // An agent that reregisters between the two requests is in both lists.
+    let Some(absent) = may_return(master).await else { return Ok(()) };
+    match unregistered(master, agents).await?.iter().find(|id| !absent.contains(id)) {
+        Some(id) => bail!("agent '{id}' not found; name an agent that is not registered by its full ID"),
+        None => Ok(()),
     }
-    let list = ext::Call { r#type: Some(ext::call::Type::ListAbsentAgents.into()), ..ext::Call::default() };
-    let absent = master.call_extension(&list).await?.list_absent_agents.unwrap_or_default().agents;
-    for id in unregistered {
-        if !absent.iter().any(|agent| agent.agent_id == id && agent.state() != State::Gone) {
-            bail!("agent '{id}' not found; name an agent that is not registered by its full ID");
+}
+
+/// Fails if one of the agents, which are not registered, is only absent.
+pub(super) async fn require_gone(master: &Api, agents: &[AgentId]) -> Result<()> {
+    match may_return(master).await.unwrap_or_default().iter().find(|id| agents.contains(id)) {
+        Some(id) => {
+            bail!("agent '{id}' is not registered, and not gone yet: draining resumes when it reregisters")
         }
+        None => Ok(()),
     }
-    Ok(())
 }
 
 /// Warns of each of the agents that is not registered.

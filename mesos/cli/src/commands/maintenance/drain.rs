@@ -1,7 +1,7 @@
 //! `mesos maintenance drain`, `deactivate` and `reactivate`: control whether registered agents get new tasks.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use mesos_api::ContentType;
@@ -28,6 +28,10 @@ const UNPROTECTED: &str = "use --migrate to move the tasks first, or --force";
 
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     let (master, drained) = resolve(&args.what).await?;
+    // The master rejects an unknown agent too, but only after those before it have changed.
+    if args.dry_run || drained.len() > 1 {
+        absent::require_known(&master, &drained).await?;
+    }
     if args.gone {
         warn_of_stranded_volumes(&master, &drained).await?;
     }
@@ -50,11 +54,20 @@ pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     while args.wait && !are_drained(&agents(&master).await?, &drained, args.gone)? {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+    if args.wait && args.gone {
+        absent::require_gone(&master, &drained).await?;
+    }
     show(args.what).await
 }
 
 /// An agent that is gone cannot be reactivated, so its volumes leave the cluster with it.
 async fn warn_of_stranded_volumes(master: &Api, drained: &[AgentId]) -> anyhow::Result<()> {
+    for id in unregistered(master, drained).await? {
+        note(&plain(&format!(
+            "warning: the master cannot list the persistent volumes of agent {id}; once it is gone, it cannot be \
+             reactivated, and their data is only on its disks"
+        )));
+    }
     for agent in agents(master).await? {
         let is_drained = agent.agent_info.id.as_ref().is_some_and(|id| drained.contains(id));
         let disks = agent.total_resources.iter().filter_map(|resource| resource.disk.as_ref());
@@ -78,7 +91,6 @@ async fn interruptions(jobs: &JobSearch<'_>) -> anyhow::Result<Vec<Interruption>
 }
 
 async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
-    absent::require_known(master, agents).await?;
     let unregistered = unregistered(master, agents).await?;
     absent::warn(&unregistered);
     let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
@@ -99,9 +111,6 @@ async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
         let subject = if unregistered.is_empty() { "no job has" } else { "no job is known to have" };
         return line(&format!("{subject} a task on these agents"));
     };
-    for job in affected.with_unreachable_tasks() {
-        note(&plain(&format!("warning: job {job} waits for an unreachable task on these agents")));
-    }
     let row = |effect: DrainEffect| {
         let outcome = match effect.migration {
             Migration::Moves => "the tasks move first; the drain waits until other agents take them",
@@ -116,51 +125,62 @@ async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
     print(table(["JOB", "TASKS", "HEALTHY ELSEWHERE", "WITH --migrate"], &rows).as_bytes())?;
     let mut found = affected.interruptions().await?;
     found.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
-    check(&found, if args.migrate { PINNED } else { UNPROTECTED })
+    check(&jobs, &found, if args.migrate { PINNED } else { UNPROTECTED })
 }
 
 /// Fails if killing the agents' tasks would break a limit that a job file sets.
 async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
     let jobs = JobSearch::new(master, agents, args);
     match interruptions(&jobs).await {
-        Ok(found) => check(&found, UNPROTECTED),
-        Err(error) => jobs.go_on_despite(error),
+        Ok(found) => check(&jobs, &found, UNPROTECTED),
+        Err(error) => jobs.go_on_unchecked(&error),
     }
 }
 
 async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
     absent::await_reregistration(master, agents, args.migrate_timeout).await?;
     let jobs = JobSearch::new(master, agents, args);
-    let mut unavoidable = interruptions(&jobs).await?;
-    unavoidable.retain(|interruption| interruption.is_pinned && !args.force);
-    check(&unavoidable, PINNED)?;
+    check_pinned(&jobs, interruptions(&jobs).await?, args)?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
-    // More tasks may have been launched until now.
-    let migrated = async {
-        let mut affected = jobs.with_tasks().await?;
-        if affected.is_none() {
-            affected = jobs.without_tasks().await?;
-        }
-        match affected {
-            Some(mut affected) => affected.migrate(args.migrate_timeout).await,
-            None => Ok(()),
-        }
-    };
-    migrated.await.context(
+    move_tasks(&jobs, args).await.context(
         "the agents are deactivated but not drained; repeat the command, omit --migrate to drain them at once, or run \
          'mesos maintenance reactivate'",
     )
 }
 
+/// Searches again after each wait, during which an agent can return with more tasks, or another instance can fail.
+async fn move_tasks(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
+    let began = Instant::now();
+    // More tasks may have been launched until the deactivation.
+    let mut found = jobs.with_tasks().await?;
+    if found.is_none() {
+        found = jobs.without_tasks().await?;
+    }
+    while let Some(mut affected) = found {
+        let has_waited = affected.migrate(began, args.migrate_timeout).await?;
+        if !has_waited {
+            return check_pinned(jobs, affected.interruptions().await?, args);
+        }
+        found = jobs.with_tasks().await?;
+    }
+    Ok(())
+}
+
+/// Checks the interruptions that a migration cannot avoid.
+fn check_pinned(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> anyhow::Result<()> {
+    found.retain(|interruption| interruption.is_pinned && !args.force);
+    check(jobs, &found, PINNED)
+}
+
 /// Fails for a limit that a job file sets, and warns about other interruptions.
-fn check(interruptions: &[Interruption], advice: &str) -> anyhow::Result<()> {
+fn check(jobs: &JobSearch<'_>, interruptions: &[Interruption], advice: &str) -> anyhow::Result<()> {
     let explicit: Vec<_> =
         interruptions.iter().filter(|it| it.breaks_min_healthy).map(|it| plain(&it.message)).collect();
     if !explicit.is_empty() {
         bail!("nothing was drained, because {}; {advice}", explicit.join(", and "));
     }
     for interruption in interruptions {
-        note(&plain(&format!("warning: {}", interruption.message)));
+        jobs.warn(&interruption.message);
     }
     Ok(())
 }

@@ -14,6 +14,7 @@ import { ask, tell } from '../parts.js';
 
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
 const UNCHECKED = 'The effect on some jobs could not be checked, because the agent is not registered, or their job server is not trusted, not responding, or older than 0.1.3.';
+const BELOW_MINIMUM = 'A job would now go below its min_healthy.';
 const NO_SERVER = 'No job server has responded, so an earlier migration from this agent may be unfinished.';
 
 /** @type {(agent: Agent) => Promise<Verdict>} */
@@ -63,12 +64,19 @@ export async function askToDrain(agent) {
     verdict = await verdictOf(agent);
     draw();
     if (migrate && hadMoves && verdict.checked.length === 0) throw new Error(NO_SERVER);
-    if (mustForce() && !force) throw new Error('A job would now go below its min_healthy.');
+    if (mustForce() && !force) throw new Error(BELOW_MINIMUM);
     if (verdict.unchecked.length > 0 && (migrate || !hadDoubts)) throw new Error(`${UNCHECKED} Drain without moving to go on.`);
     const hasJobs = verdict.effects.length > 0 || verdict.moves.length > 0;
-    if (migrate && hasJobs && !await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected)) {
-      tell(`${agent.hostname} is deactivated, but not drained. Moves that have begun continue.`);
-      return;
+    if (migrate && hasJobs) {
+      const last = await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected);
+      if (!last) {
+        tell(`${agent.hostname} is deactivated, but not drained. Moves that have begun continue.`);
+        return;
+      }
+      verdict = last;
+      draw();
+      show(progress, 'The agent is deactivated.');
+      if (mustForce() && !force) throw new Error(BELOW_MINIMUM);
     }
     await call('DRAIN_AGENT', { agent_id: { value: agent.id }, ...(seconds && { max_grace_period: { nanoseconds: Number(seconds) * 1e9 } }) });
     tell(`${agent.hostname} is draining.`);
@@ -88,16 +96,17 @@ export async function askToDrain(agent) {
 }
 
 /**
- * Returns whether all tasks that can leave the agent have left it, and their successors are healthy. It gives up when
- * `isWanted` returns false.
- * @type {(agent: Agent, report: (text: string) => void, isWanted: () => boolean) => Promise<boolean>}
+ * Returns the verdict once all tasks that can leave the agent have left it, and their successors are healthy. It gives
+ * up and returns null when `isWanted` returns false.
+ * @type {(agent: Agent, report: (text: string) => void, isWanted: () => boolean) => Promise<?Verdict>}
  */
 async function moveJobs(agent, report, isWanted) {
   await call('DEACTIVATE_AGENT', { agent_id: { value: agent.id } });
   /** @type {Set<string>} */
   const servers = new Set();
   while (isWanted()) {
-    const { effects, moves, checked, unchecked } = await verdictOf(agent);
+    const verdict = await verdictOf(agent);
+    const { effects, moves, checked, unchecked } = verdict;
     const left = effects.filter((effect) => effect.migration !== 'stays');
     const onTheWay = moves.filter((move) => !left.some(({ job }) => job === move.job));
     const names = [
@@ -107,7 +116,7 @@ async function moveJobs(agent, report, isWanted) {
     // A new master does not know a server without tasks until it subscribes again.
     for (const name of checked) servers.add(name);
     const isComplete = unchecked.length === 0 && [...servers].every((name) => checked.includes(name));
-    if (names.length === 0 && isComplete) return isWanted();
+    if (names.length === 0 && isComplete) return isWanted() ? verdict : null;
     report(`The agent is deactivated. Keep this dialog open while it waits for ${names.join(', ') || 'the job server'}.`);
     // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
     for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {
@@ -118,5 +127,5 @@ async function moveJobs(agent, report, isWanted) {
     }
     await new Promise((resolve) => { setTimeout(resolve, 1000); });
   }
-  return false;
+  return null;
 }
