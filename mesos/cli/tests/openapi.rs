@@ -13,11 +13,12 @@ const REFERENCE: &str = "#/components/schemas/";
 
 /// The starts of the paths that are left out: call APIs with `.proto` files, the web UI, routes between daemons, and
 /// debugging aids.
-const UNDESCRIBED: [&str; 17] = [
+const UNDESCRIBED: [&str; 18] = [
     "/__processes__",
     "/agents",
     "/api/",
     "/dns-sources",
+    "/drain-lock",
     "/help",
     "/job-actions",
     "/job-reads",

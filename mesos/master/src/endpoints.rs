@@ -2,6 +2,7 @@
 
 pub(crate) mod changes;
 pub(crate) mod connectivity;
+pub(crate) mod drain_lock;
 pub(crate) mod drain_verdict;
 pub(crate) mod job_proxy;
 pub(crate) mod job_servers;

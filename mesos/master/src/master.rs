@@ -142,6 +142,7 @@ impl Master {
             files,
             logging,
             feature_inference: Default::default(),
+            drain_lock: Default::default(),
             client: match node.tls() {
                 Some(tls) => Client::builder().tls(tls).build(),
                 None => Client::new(),

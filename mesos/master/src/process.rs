@@ -15,6 +15,7 @@ use tracing::info;
 
 use crate::allocation::Allocation;
 use crate::clients::Clients;
+use crate::endpoints::drain_lock::DrainLock;
 use crate::metrics::{HISTORY_METRICS, Metrics};
 use crate::observers::Observers;
 use crate::peers::Peers;
@@ -51,6 +52,7 @@ pub(crate) struct MasterProcess {
     pub(crate) logging: Logging,
     /// The HTTP client for requests proxied to agents.
     pub(crate) client: Client,
+    pub(crate) drain_lock: DrainLock,
     pub(crate) feature_inference: crate::feature_inference::FeatureInference,
     pub(crate) metrics: Metrics,
     /// The metrics history. Set once the master has started.

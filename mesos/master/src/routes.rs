@@ -11,7 +11,9 @@ use mesos_daemon::requests;
 use mesos_daemon::security::secrets::RESOLVE_ROUTE;
 
 use crate::access::{READONLY, READWRITE, SCHEDULER};
-use crate::endpoints::{changes, connectivity, drain_verdict, job_proxy, job_servers, login, memory, viewer};
+use crate::endpoints::{
+    changes, connectivity, drain_lock, drain_verdict, job_proxy, job_servers, login, memory, viewer,
+};
 use crate::extension::{explanation, secrets};
 use crate::gate::Rejection;
 use crate::process::MasterProcess;
@@ -88,6 +90,11 @@ fn install_web_ui_data(cx: &mut Context<MasterProcess>) {
         .operations(&[get_json("DrainVerdicts").required_query(&["agent"])])
         .help(help);
     serve(cx, route, drain_verdict::endpoint);
+
+    let help = "Takes the lock of the drain checks for up to a minute (POST), and returns its token, or null if \
+                it is held. Query parameter: release, a token to give back.";
+    let route = read_write("drain-lock").help(help);
+    serve(cx, route, drain_lock::endpoint);
 }
 
 fn install_operator_apis(cx: &mut Context<MasterProcess>) {

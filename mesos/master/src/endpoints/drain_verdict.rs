@@ -10,7 +10,7 @@ use mesos_daemon::requests::encode;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use super::job_servers::{Server, is_job_server, trusted, vacating};
+use super::job_servers::{Server, draining, is_job_server, trusted, vacating};
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 
@@ -46,9 +46,11 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         users.filter(|it| is_job_server(&it.info, None) && visibility.framework(&it.info)).collect();
     let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
     let clock = master.node().clock();
+    let draining = draining(&view).join(",");
     let asked = users.iter().map(|framework| async {
         let server = servers.iter().find(|server| server.framework == framework.id)?;
-        let verdict = clock.timeout(RESPONSE_TIMEOUT, ask(&client, server, id, &request)).await??;
+        let verdict =
+            clock.timeout(RESPONSE_TIMEOUT, verdict_of(&client, server, id, &draining, &request)).await??;
         Some((server.address, verdict))
     });
     let verdicts = join_all(asked).await;
@@ -88,8 +90,26 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     Ok(Response::json(body.to_string()))
 }
 
-async fn ask(client: &Client, server: &Server, agent: &str, request: &Request) -> Option<Verdict> {
-    let url = server.url(&format!("/jobs/v1/drain?agents={}", encode(agent)));
+/// Returns the verdict for an agent, in which the instances on the `draining` agents do not count as healthy.
+async fn verdict_of(
+    client: &Client,
+    server: &Server,
+    agent: &str,
+    draining: &str,
+    request: &Request,
+) -> Option<Verdict> {
+    let mut verdict = ask(client, server, agent, request).await?;
+    if !draining.is_empty() && !verdict.effects.is_empty() {
+        let combined = ask(client, server, &format!("{agent},{draining}"), request).await?;
+        let is_affected =
+            |it: &Value| verdict.effects.iter().any(|effect| effect.get("job") == it.get("job"));
+        verdict.interruptions = combined.interruptions.into_iter().filter(is_affected).collect();
+    }
+    Some(verdict)
+}
+
+async fn ask(client: &Client, server: &Server, agents: &str, request: &Request) -> Option<Verdict> {
+    let url = server.url(&format!("/jobs/v1/drain?agents={}", encode(agents)));
     let response = client.request(Method::GET, &url, server.credentials(request), "").await.ok()?;
     if response.status != StatusCode::OK {
         return None;

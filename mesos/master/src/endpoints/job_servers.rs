@@ -120,9 +120,18 @@ pub(crate) async fn list(master: Pid<MasterProcess>, request: Request) -> Result
     let vacated = deactivated.filter(|agent| !vacating(&view, &visibility, agent).is_empty());
     let body = json!({
         "job_servers": Vec::from_iter(servers),
+        "draining_agents": draining(&view),
         "vacated_agents": Vec::from_iter(vacated.map(|agent| &agent.value)),
     });
     Ok(Response::json(body.to_string()))
+}
+
+/// Returns the agents whose tasks a drain is about to kill, although their job servers may still count on them.
+pub(super) fn draining(view: &View) -> Vec<&str> {
+    let snapshot = &view.snapshot;
+    let draining = snapshot.deactivated_agents.iter().filter(|(_, state)| state.draining().is_some());
+    let reachable = draining.filter(|(id, _)| !snapshot.unreachable_agents.contains_key(*id));
+    reachable.map(|(id, _)| id.value.as_str()).collect()
 }
 
 /// Returns the names of the visible job servers that may be moving instances off an agent.
