@@ -2,7 +2,9 @@
 
 mod absent;
 mod drain;
+mod lock;
 mod machines;
+mod protection;
 
 use std::time::{Duration, SystemTime};
 

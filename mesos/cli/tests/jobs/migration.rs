@@ -3,7 +3,7 @@
 use nix::sys::signal::{Signal, kill};
 
 use super::{SERVICE, running, serve, start_job_that_cannot_restart, write};
-use crate::harness::{Browser, Cluster, Daemon, Shell, get, until};
+use crate::harness::{Browser, Cluster, Daemon, Shell, get, request, until};
 
 /// A cluster with a separate job server.
 struct Setup {
@@ -240,7 +240,33 @@ fn job_of_another_server_or_a_mistyped_agent_stops_the_drain_before_any_change()
     let _other = serve(&shell, port, " --framework_name=other");
     let strict = format!("maintenance drain {agent} --require-job-server --server 127.0.0.1:{port}");
     shell.fails(&strict, "does not show job web");
+    shell.output(&format!("job apply web.toml --server 127.0.0.1:{port}"));
     shell.fails(&format!("{strict} --migrate"), "does not show job web");
     shell.fails(&format!("maintenance drain {agent} typo --force"), "agent 'typo' not found");
     assert_eq!(get(setup.cluster.master(), "/slaves").json()["slaves"][0]["active"], true);
+}
+
+#[test]
+fn drain_waits_for_its_turn_and_does_not_count_on_a_draining_agent() {
+    let mut setup = Setup::new(2);
+    setup.start_job(&[SERVICE, "count = 2", "update.min_healthy = 1", "placement.max_per_agent = 1"]);
+    let agents = setup.running("agent_id");
+    let other = setup.agent_number(&agents[1]);
+    // The task of this agent outlasts its drain.
+    setup.cluster.agent_daemon(other).kill();
+    setup.cluster.until_disconnected(other);
+    let shell = setup.shell();
+    let lock = |query: &str| request(shell.master, "POST", &format!("/drain-lock{query}"), &[], b"");
+    let token = lock("").json()["token"].take();
+    let command = shell.command(&format!("maintenance drain {}{}", agents[0], setup.option));
+    let mut drain = Daemon::spawn(shell.scratch, "drain", command);
+    until("the wait", || drain.log().contains("waiting for another drain").then_some(()));
+
+    shell.output(&format!("maintenance drain {} --force", agents[1]));
+    assert_eq!(lock(&format!("?release={token}")).status, 200);
+    assert!(!drain.wait().success());
+    assert!(drain.log().contains("would have 0 of 2"), "{}", drain.log());
+    assert!(lock("").json()["token"].is_u64(), "the refused drain kept the lock");
+    let verdict = get(shell.master, &format!("/drain-verdict?agent={}", agents[0])).json();
+    assert_eq!(verdict["interruptions"][0]["breaks_min_healthy"], true);
 }

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use anyhow::{Error, Result, bail};
 use libprocess::http::{HeaderMap, Method};
 use mesos_api::v1::master::Call;
-use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
+use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo, Task};
 use mesos_jobs::FRAMEWORK_LABEL;
 use parking_lot::Mutex;
-use serde_json::Value;
+use serde::Deserialize;
 
 use super::client::Client;
 use super::migration::Affected;
@@ -39,10 +39,17 @@ impl<'a> JobSearch<'a> {
             None if names.is_empty() => return Ok(None),
             None => self.connect().await?,
         };
-        for name in names {
-            if !affected.add_job(&name).await? {
+        // Jobs of different servers can have the same name.
+        let has_several_servers = job_frameworks(self.master).await?.len() > 1;
+        let own = if has_several_servers { affected.framework().await? } else { None };
+        if has_several_servers && own.is_none() {
+            self.expect_one_server().await?;
+        }
+        for (framework, name) in names {
+            let is_foreign = own.as_ref().is_some_and(|own| *own != framework.value);
+            if is_foreign || !affected.add_job(&name).await? {
                 self.go_on_despite(&format!(
-                    "this job server does not show job {name}, so it is not protected"
+                    "this job server does not show job {name} of framework {framework}, so it is not protected"
                 ))?;
             }
         }
@@ -68,7 +75,8 @@ impl<'a> JobSearch<'a> {
     /// Returns a way to wait for the instances that have already left the agents. Returns `None` if no job server
     /// responds, unless an instance with `update.stop_first` may be among them.
     pub(crate) async fn without_tasks(&self) -> Result<Option<Affected>> {
-        let is_vacated = any_is_vacated(self.master, self.agents).await;
+        let vacated = Progress::of(self.master).await.vacated_agents;
+        let is_vacated = self.agents.iter().any(|id| vacated.contains(&id.value));
         if is_vacated {
             self.expect_one_server().await?;
         } else if !self.has_server().await? {
@@ -87,7 +95,8 @@ impl<'a> JobSearch<'a> {
         self.go_on_despite(&format!("cannot check the effect on jobs: {error:#}"))
     }
 
-    fn go_on_despite(&self, problem: &str) -> Result<()> {
+    /// Warns of a gap in the checks, or fails with `--require-job-server`.
+    pub(crate) fn go_on_despite(&self, problem: &str) -> Result<()> {
         if self.args.require_job_server {
             bail!(plain(problem));
         }
@@ -119,7 +128,9 @@ impl<'a> JobSearch<'a> {
 
     async fn connect(&self) -> Result<Affected> {
         let client = Client::at(&self.args.job_servers, &self.args.what.master).await?;
-        Ok(Affected::new(client, self.agents))
+        // Read before the jobs, because an agent leaves the list only after their server has seen its tasks end.
+        let draining = Progress::of(self.master).await.draining_agents;
+        Ok(Affected::new(client, self.agents, draining))
     }
 }
 
@@ -134,8 +145,8 @@ pub(crate) async fn job_frameworks(master: &Api) -> Result<BTreeSet<FrameworkId>
     Ok(infos.filter(has_label).filter_map(|info| info.id).collect())
 }
 
-/// Returns the names of the jobs that have tasks on the agents, as far as the master knows.
-async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<String>> {
+/// Returns the frameworks and names of the jobs that have tasks on the agents, as far as the master knows.
+async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<(FrameworkId, String)>> {
     let job_servers = job_frameworks(master).await?;
     if job_servers.is_empty() {
         return Ok(BTreeSet::new());
@@ -143,16 +154,24 @@ async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<String>> {
     let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
     tasks.retain(|task| job_servers.contains(&task.framework_id) && agents.contains(&task.agent_id));
     tasks.retain(|task| !task.state().is_terminal());
-    Ok(tasks.iter().filter_map(|task| task.task_id.value.split('.').next()).map(str::to_owned).collect())
+    let job_of = |task: Task| Some((task.framework_id, task.task_id.value.split('.').next()?.to_owned()));
+    Ok(tasks.into_iter().filter_map(job_of).collect())
 }
 
-/// Returns whether the master reports that a task with `update.stop_first` may have left one of the agents.
-async fn any_is_vacated(master: &Api, agents: &[AgentId]) -> bool {
-    let sent = master.send_to_leader(Method::GET, "/job-servers", &HeaderMap::new(), &[]).await;
-    // An older master lacks the route or the field, and an operator can disable the route.
-    let Ok((leader, response)) = sent else { return false };
-    let body = leader.read(response).await.unwrap_or_default();
-    let listed: Value = serde_json::from_slice(&body).unwrap_or_default();
-    let mut vacated = listed["vacated_agents"].as_array().into_iter().flatten();
-    vacated.any(|id| agents.iter().any(|agent| *id == agent.value))
+/// What the master knows of the drains and migrations in progress.
+#[derive(Default, Deserialize)]
+struct Progress {
+    draining_agents: Vec<String>,
+    /// The agents that a task with `update.stop_first` may have left.
+    vacated_agents: Vec<String>,
+}
+
+impl Progress {
+    /// Returns empty lists if the master is older than release 0.1.3, or an operator has disabled the route.
+    async fn of(master: &Api) -> Self {
+        let sent = master.send_to_leader(Method::GET, "/job-servers", &HeaderMap::new(), &[]).await;
+        let Ok((leader, response)) = sent else { return Self::default() };
+        let body = leader.read(response).await.unwrap_or_default();
+        serde_json::from_slice(&body).unwrap_or_default()
+    }
 }

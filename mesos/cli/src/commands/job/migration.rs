@@ -8,7 +8,10 @@ use mesos_api::v1::AgentId;
 use mesos_daemon::requests::encode;
 use mesos_jobs::Rollout;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{DrainEffect, DrainVerdict, InstanceStatus, Interruption, Move, Status, Summary};
+use mesos_jobs::view::{
+    DrainEffect, DrainVerdict, InstanceState, InstanceStatus, Interruption, Move, ServerStatus, Status,
+    Summary,
+};
 use serde_json::{Value, json};
 
 use super::client::{Client, NoJob};
@@ -25,16 +28,33 @@ const AGENTS_PER_QUERY: usize = 100;
 pub(crate) struct Affected {
     client: Client,
     agents: Vec<String>,
+    /// The agents that other drains are emptying.
+    draining: Vec<String>,
     jobs: Vec<Status>,
 }
 
 impl Affected {
-    pub(super) fn new(client: Client, agents: &[AgentId]) -> Self {
-        Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs: Vec::new() }
+    pub(super) fn new(client: Client, agents: &[AgentId], draining: Vec<String>) -> Self {
+        Self {
+            client,
+            agents: agents.iter().map(|id| id.value.clone()).collect(),
+            draining,
+            jobs: Vec::new(),
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {
         self.jobs.is_empty()
+    }
+
+    /// Returns whether the file of one of the jobs sets `min_healthy`.
+    pub(crate) fn has_minimum(&self) -> bool {
+        self.jobs.iter().any(|job| job.spec.update.min_healthy.is_some())
+    }
+
+    /// Returns the server's framework, unless it does not know it yet.
+    pub(super) async fn framework(&self) -> Result<Option<String>> {
+        Ok(self.client.get::<ServerStatus>("server").await?.framework_id)
     }
 
     /// Adds a job, and returns whether the server shows it.
@@ -61,11 +81,15 @@ impl Affected {
         Ok(())
     }
 
+    fn is_drained(&self, row: &InstanceStatus) -> bool {
+        row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
+    }
+
     fn tasks_left(&self, job: &Status) -> usize {
-        let is_drained = |row: &&InstanceStatus| {
-            row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
-        };
-        job.instances.iter().filter(is_drained).count()
+        let is_unwanted =
+            |row: &InstanceStatus| job.spec.kind == Kind::Service && row.index >= job.summary.count;
+        let drained = job.instances.iter().filter(|row| self.is_drained(row));
+        drained.filter(|row| row.state != InstanceState::Unreachable || !is_unwanted(row)).count()
     }
 
     /// Returns the jobs that wait for an unreachable task on the agents. [`effects`](Self::effects) omits such tasks.
@@ -81,10 +105,20 @@ impl Affected {
 
     /// Returns the services that killing the agents' tasks now would interrupt.
     pub(crate) async fn interruptions(&self) -> Result<Vec<Interruption>> {
-        Ok(match self.verdict(&self.agents).await? {
+        let all = [self.agents.as_slice(), &self.draining].concat();
+        let mut found = match self.verdict(&all).await? {
             Some(verdict) => verdict.interruptions,
-            None => self.jobs.iter().filter_map(|job| job.interruption(&self.agents)).collect(),
-        })
+            None => self.jobs.iter().filter_map(|job| job.interruption(&all)).collect(),
+        };
+        if !self.draining.is_empty() {
+            found.retain(|interruption| self.has_running_instance(&interruption.job));
+        }
+        Ok(found)
+    }
+
+    fn has_running_instance(&self, name: &str) -> bool {
+        let mut rows = self.jobs.iter().filter(|job| job.summary.name == name).flat_map(|job| &job.instances);
+        rows.any(|row| row.state == InstanceState::Running && self.is_drained(row))
     }
 
     /// Returns `None` for too many agents, and for a server before release 0.1.3.
@@ -153,10 +187,6 @@ impl Affected {
         }
         if !is_service {
             return Ok(Some(plain(&format!("job {name}: waiting for {left} of its tasks to end"))));
-        }
-        let has_only_unreachable_tasks = job.drain_effect(&self.agents).is_none();
-        if job.summary.count == 0 && has_only_unreachable_tasks {
-            return Ok(None);
         }
         // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
         let body = json!({ "agents": self.agents }).to_string();

@@ -1,7 +1,7 @@
 //! `mesos maintenance drain`, `deactivate` and `reactivate`: control whether registered agents get new tasks.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context, bail};
 use mesos_api::ContentType;
@@ -9,22 +9,20 @@ use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{DeactivateAgent, DrainAgent, ReactivateAgent};
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, DrainState, DurationInfo};
-use mesos_jobs::view::{DrainEffect, Interruption, Migration};
 
+use super::lock::DrainLock;
+use super::protection::{check_and_lock, check_jobs, move_tasks, preview};
 use super::{absent, nanoseconds};
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
 use crate::commands::agent_name::{agents, find, unregistered};
-use crate::commands::job::{JobSearch, job_frameworks};
+use crate::commands::job::JobSearch;
 use crate::commands::list;
-use crate::output::{line, note, plain, print, table};
+use crate::output::{note, plain, print};
 
 /// Interval at which `--wait` polls the master for the drain state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-
-const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
-const UNPROTECTED: &str = "use --migrate to move the tasks first, or --force";
 
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     let (master, drained) = resolve(&args.what).await?;
@@ -38,18 +36,16 @@ pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     if args.dry_run {
         return preview(&master, &drained, &args).await;
     }
-    if args.migrate {
-        migrate_jobs(&master, &drained, &args).await?;
-    } else if !args.force {
-        protect_jobs(&master, &drained, &args).await?;
-    }
-    let unregistered = unregistered(&master, &drained).await?;
+    let lock = prepare(&master, &drained, &args).await?;
     let max_grace_period = args.grace_period.map(|it| DurationInfo { nanoseconds: nanoseconds(it) });
     let mark_gone = args.gone.then_some(true);
-    send(&master, &drained, |agent_id| {
-        Call::drain_agent(DrainAgent { agent_id, max_grace_period, mark_gone })
-    })
-    .await?;
+    let call = |agent_id| Call::drain_agent(DrainAgent { agent_id, max_grace_period, mark_gone });
+    let unregistered = unregistered(&master, &drained).await?;
+    let sent = send(&master, &drained, call).await;
+    if let Some(lock) = lock {
+        lock.release().await;
+    }
+    sent?;
     absent::warn(&unregistered);
     while args.wait && !are_drained(&agents(&master).await?, &drained, args.gone)? {
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -83,106 +79,20 @@ async fn warn_of_stranded_volumes(master: &Api, drained: &[AgentId]) -> anyhow::
     Ok(())
 }
 
-async fn interruptions(jobs: &JobSearch<'_>) -> anyhow::Result<Vec<Interruption>> {
-    match jobs.with_tasks().await? {
-        Some(affected) => affected.interruptions().await,
-        None => Ok(Vec::new()),
-    }
-}
-
-async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
-    let unregistered = unregistered(master, agents).await?;
-    absent::warn(&unregistered);
-    let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
-    tasks.retain(|task| agents.contains(&task.agent_id) && !task.state().is_terminal());
-    let of_jobs = job_frameworks(master).await?;
-    let others = tasks.iter().filter(|task| !of_jobs.contains(&task.framework_id)).count();
-    if others > 0 {
-        note(&format!(
-            "warning: the drain also kills the tasks of other frameworks: {others}; see 'mesos tasks'"
-        ));
-    }
+/// Protects the jobs as the options ask. Returns a lock if one must be held until the drain has begun.
+async fn prepare(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<Option<DrainLock>> {
     let jobs = JobSearch::new(master, agents, args);
-    let Some(affected) = jobs.with_tasks().await? else {
-        if args.migrate {
-            // This fails if the migration would need a job server that is down.
-            jobs.without_tasks().await?;
-        }
-        let subject = if unregistered.is_empty() { "no job has" } else { "no job is known to have" };
-        return line(&format!("{subject} a task on these agents"));
-    };
-    let row = |effect: DrainEffect| {
-        let outcome = match effect.migration {
-            Migration::Moves => "the tasks move first; the drain waits until other agents take them",
-            Migration::Waits => "the drain waits for the tasks",
-            Migration::Stays if args.gone => "the tasks stop, and lose their volumes",
-            Migration::Stays => "the tasks stop until the agent is reactivated",
-        };
-        let left = format!("{}/{}", effect.healthy_elsewhere, effect.count);
-        [plain(&effect.job), effect.tasks.to_string(), left, outcome.to_owned()]
-    };
-    let rows: Vec<_> = affected.effects().into_iter().map(row).collect();
-    print(table(["JOB", "TASKS", "HEALTHY ELSEWHERE", "WITH --migrate"], &rows).as_bytes())?;
-    let mut found = affected.interruptions().await?;
-    found.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
-    check(&jobs, &found, if args.migrate { PINNED } else { UNPROTECTED })
-}
-
-/// Fails if killing the agents' tasks would break a limit that a job file sets.
-async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
-    let jobs = JobSearch::new(master, agents, args);
-    match interruptions(&jobs).await {
-        Ok(found) => check(&jobs, &found, UNPROTECTED),
-        Err(error) => jobs.go_on_unchecked(&error),
+    if !args.migrate {
+        return check_and_lock(master, &jobs, args).await;
     }
-}
-
-async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
     absent::await_reregistration(master, agents, args.migrate_timeout).await?;
-    let jobs = JobSearch::new(master, agents, args);
-    check_pinned(&jobs, interruptions(&jobs).await?, args)?;
+    check_jobs(&jobs, args).await?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
     move_tasks(&jobs, args).await.context(
         "the agents are deactivated but not drained; repeat the command, omit --migrate to drain them at once, or run \
          'mesos maintenance reactivate'",
-    )
-}
-
-/// Searches again after each wait, during which an agent can return with more tasks, or another instance can fail.
-async fn move_tasks(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
-    let began = Instant::now();
-    // More tasks may have been launched until the deactivation.
-    let mut found = jobs.with_tasks().await?;
-    if found.is_none() {
-        found = jobs.without_tasks().await?;
-    }
-    while let Some(mut affected) = found {
-        let has_waited = affected.migrate(began, args.migrate_timeout).await?;
-        if !has_waited {
-            return check_pinned(jobs, affected.interruptions().await?, args);
-        }
-        found = jobs.with_tasks().await?;
-    }
-    Ok(())
-}
-
-/// Checks the interruptions that a migration cannot avoid.
-fn check_pinned(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> anyhow::Result<()> {
-    found.retain(|interruption| interruption.is_pinned && !args.force);
-    check(jobs, &found, PINNED)
-}
-
-/// Fails for a limit that a job file sets, and warns about other interruptions.
-fn check(jobs: &JobSearch<'_>, interruptions: &[Interruption], advice: &str) -> anyhow::Result<()> {
-    let explicit: Vec<_> =
-        interruptions.iter().filter(|it| it.breaks_min_healthy).map(|it| plain(&it.message)).collect();
-    if !explicit.is_empty() {
-        bail!("nothing was drained, because {}; {advice}", explicit.join(", and "));
-    }
-    for interruption in interruptions {
-        jobs.warn(&interruption.message);
-    }
-    Ok(())
+    )?;
+    check_and_lock(master, &jobs, args).await.context("the agents are deactivated but not drained")
 }
 
 pub(super) async fn deactivate(args: Agents) -> anyhow::Result<()> {

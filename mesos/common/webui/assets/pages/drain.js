@@ -14,7 +14,6 @@ import { ask, tell } from '../parts.js';
 
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
 const UNCHECKED = 'The effect on some jobs could not be checked, because the agent is not registered, or their job server is not trusted, not responding, or older than 0.1.3.';
-const BELOW_MINIMUM = 'A job would now go below its min_healthy.';
 const NO_SERVER = 'No job server has responded, so an earlier migration from this agent may be unfinished.';
 
 /** @type {(agent: Agent) => Promise<Verdict>} */
@@ -57,28 +56,32 @@ export async function askToDrain(agent) {
     field('force').required = mustForce();
     field('force').closest('label')?.toggleAttribute('hidden', !mustForce());
   };
-  /** @type {(form: {migrate?: string, force?: string, seconds: string}) => Promise<void>} */
-  const run = async ({ migrate, force, seconds }) => {
+  /** @type {(migrate: boolean, force: boolean) => Promise<void>} */
+  const check = async (migrate, force) => {
     const hadDoubts = verdict.unchecked.length > 0;
     hadMoves ||= verdict.moves.length > 0;
     verdict = await verdictOf(agent);
     draw();
     if (migrate && hadMoves && verdict.checked.length === 0) throw new Error(NO_SERVER);
-    if (mustForce() && !force) throw new Error(BELOW_MINIMUM);
+    if (mustForce() && !force) throw new Error('A job would now go below its min_healthy.');
     if (verdict.unchecked.length > 0 && (migrate || !hadDoubts)) throw new Error(`${UNCHECKED} Drain without moving to go on.`);
+  };
+  /** @type {(form: {migrate?: string, force?: string, seconds: string}) => Promise<void>} */
+  const run = async ({ migrate, force, seconds }) => {
+    await check(Boolean(migrate), Boolean(force));
     const hasJobs = verdict.effects.length > 0 || verdict.moves.length > 0;
-    if (migrate && hasJobs) {
-      const last = await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected);
-      if (!last) {
-        tell(`${agent.hostname} is deactivated, but not drained. Moves that have begun continue.`);
-        return;
-      }
-      verdict = last;
-      draw();
-      show(progress, 'The agent is deactivated.');
-      if (mustForce() && !force) throw new Error(BELOW_MINIMUM);
+    if (migrate && hasJobs && !await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected)) {
+      tell(`${agent.hostname} is deactivated, but not drained. Moves that have begun continue.`);
+      return;
     }
-    await call('DRAIN_AGENT', { agent_id: { value: agent.id }, ...(seconds && { max_grace_period: { nanoseconds: Number(seconds) * 1e9 } }) });
+    if (migrate && hasJobs) show(progress, 'The agent is deactivated.');
+    const drain = () => call('DRAIN_AGENT', { agent_id: { value: agent.id }, ...(seconds && { max_grace_period: { nanoseconds: Number(seconds) * 1e9 } }) });
+    const checkAndDrain = async () => {
+      await check(Boolean(migrate), false);
+      if (!effects.isConnected) throw new Error('The drain was canceled.');
+      await drain();
+    };
+    await (hasJobs && !force ? withDrainLock(checkAndDrain) : drain());
     tell(`${agent.hostname} is draining.`);
   };
   ask(/** @type {Parameters<typeof ask>[0]} */ (/** @type {unknown} */ ({
@@ -96,17 +99,16 @@ export async function askToDrain(agent) {
 }
 
 /**
- * Returns the verdict once all tasks that can leave the agent have left it, and their successors are healthy. It gives
- * up and returns null when `isWanted` returns false.
- * @type {(agent: Agent, report: (text: string) => void, isWanted: () => boolean) => Promise<?Verdict>}
+ * Returns whether all tasks that can leave the agent have left it, and their successors are healthy. It gives up when
+ * `isWanted` returns false.
+ * @type {(agent: Agent, report: (text: string) => void, isWanted: () => boolean) => Promise<boolean>}
  */
 async function moveJobs(agent, report, isWanted) {
   await call('DEACTIVATE_AGENT', { agent_id: { value: agent.id } });
   /** @type {Set<string>} */
   const servers = new Set();
   while (isWanted()) {
-    const verdict = await verdictOf(agent);
-    const { effects, moves, checked, unchecked } = verdict;
+    const { effects, moves, checked, unchecked } = await verdictOf(agent);
     const left = effects.filter((effect) => effect.migration !== 'stays');
     const onTheWay = moves.filter((move) => !left.some(({ job }) => job === move.job));
     const names = [
@@ -116,7 +118,7 @@ async function moveJobs(agent, report, isWanted) {
     // A new master does not know a server without tasks until it subscribes again.
     for (const name of checked) servers.add(name);
     const isComplete = unchecked.length === 0 && [...servers].every((name) => checked.includes(name));
-    if (names.length === 0 && isComplete) return isWanted() ? verdict : null;
+    if (names.length === 0 && isComplete) return isWanted();
     report(`The agent is deactivated. Keep this dialog open while it waits for ${names.join(', ') || 'the job server'}.`);
     // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
     for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {
@@ -127,5 +129,25 @@ async function moveJobs(agent, report, isWanted) {
     }
     await new Promise((resolve) => { setTimeout(resolve, 1000); });
   }
-  return null;
+  return false;
+}
+
+/**
+ * Runs an action while no other client can check and begin a drain.
+ * @type {(action: () => Promise<void>) => Promise<void>}
+ */
+async function withDrainLock(action) {
+  /** @type {() => Promise<?number>} */
+  const acquire = async () => (await (await send('drain-lock', { method: 'POST' })).json()).token;
+  let token = await acquire();
+  while (token === null) {
+    await new Promise((resolve) => { setTimeout(resolve, 200); });
+    token = await acquire();
+  }
+  try {
+    await action();
+  } finally {
+    // The lock expires if this fails.
+    await send(`drain-lock?release=${token}`, { method: 'POST' }).catch(() => {});
+  }
 }

@@ -1,0 +1,124 @@
+//! The checks and the migration that protect jobs from `mesos maintenance drain`.
+
+use std::time::Instant;
+
+use anyhow::bail;
+use mesos_api::v1::AgentId;
+use mesos_api::v1::master::Call;
+use mesos_jobs::view::{DrainEffect, Interruption, Migration};
+
+use super::absent;
+use super::lock::DrainLock;
+use crate::api::Api;
+use crate::args::maintenance::Drain;
+use crate::commands::agent_name::unregistered;
+use crate::commands::job::{JobSearch, job_frameworks};
+use crate::output::{line, note, plain, print, table};
+
+const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
+const UNPROTECTED: &str = "use --migrate to move the tasks first, or --force";
+
+/// Prints the effect on each job, and fails if the drain would be refused.
+pub(super) async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
+    let unregistered = unregistered(master, agents).await?;
+    absent::warn(&unregistered);
+    let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
+    tasks.retain(|task| agents.contains(&task.agent_id) && !task.state().is_terminal());
+    let of_jobs = job_frameworks(master).await?;
+    let others = tasks.iter().filter(|task| !of_jobs.contains(&task.framework_id)).count();
+    if others > 0 {
+        note(&format!(
+            "warning: the drain also kills the tasks of other frameworks: {others}; see 'mesos tasks'"
+        ));
+    }
+    let jobs = JobSearch::new(master, agents, args);
+    let Some(affected) = jobs.with_tasks().await? else {
+        if args.migrate {
+            // This fails if the migration would need a job server that is down.
+            jobs.without_tasks().await?;
+        }
+        let subject = if unregistered.is_empty() { "no job has" } else { "no job is known to have" };
+        return line(&format!("{subject} a task on these agents"));
+    };
+    let row = |effect: DrainEffect| {
+        let outcome = match effect.migration {
+            Migration::Moves => "the tasks move first; the drain waits until other agents take them",
+            Migration::Waits => "the drain waits for the tasks",
+            Migration::Stays if args.gone => "the tasks stop, and lose their volumes",
+            Migration::Stays => "the tasks stop until the agent is reactivated",
+        };
+        let left = format!("{}/{}", effect.healthy_elsewhere, effect.count);
+        [plain(&effect.job), effect.tasks.to_string(), left, outcome.to_owned()]
+    };
+    let rows: Vec<_> = affected.effects().into_iter().map(row).collect();
+    print(table(["JOB", "TASKS", "HEALTHY ELSEWHERE", "WITH --migrate"], &rows).as_bytes())?;
+    check(&jobs, affected.interruptions().await?, args)
+}
+
+/// Checks the jobs for the last time. If one has a limit, returns the lock to hold until the drain has begun.
+pub(super) async fn check_and_lock(
+    master: &Api,
+    jobs: &JobSearch<'_>,
+    args: &Drain,
+) -> anyhow::Result<Option<DrainLock>> {
+    let needs_lock = !args.force && check_jobs(jobs, args).await?;
+    if !needs_lock {
+        return Ok(None);
+    }
+    let lock = match DrainLock::acquire(master).await {
+        Ok(lock) => lock,
+        Err(error) => return jobs.go_on_despite(&format!("{error:#}")).map(|()| None),
+    };
+    if let Err(error) = check_jobs(jobs, args).await {
+        lock.release().await;
+        return Err(error);
+    }
+    Ok(Some(lock))
+}
+
+/// Fails if the drain would break a limit that a job file sets. Returns whether there is such a limit.
+pub(super) async fn check_jobs(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<bool> {
+    let searched = async {
+        let Some(affected) = jobs.with_tasks().await? else { return anyhow::Ok((Vec::new(), false)) };
+        Ok((affected.interruptions().await?, affected.has_minimum()))
+    };
+    match searched.await {
+        Ok((found, has_minimum)) => check(jobs, found, args).map(|()| has_minimum),
+        Err(error) if args.migrate => Err(error),
+        Err(error) => jobs.go_on_unchecked(&error).map(|()| false),
+    }
+}
+
+/// Fails for a limit that a job file sets, and warns about the other interruptions that the options do not cover.
+fn check(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> anyhow::Result<()> {
+    found.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
+    let refused: Vec<_> = found.iter().filter(|it| it.breaks_min_healthy).collect();
+    if !refused.is_empty() {
+        let advice = if refused.iter().any(|it| it.is_pinned) { PINNED } else { UNPROTECTED };
+        let reasons: Vec<_> = refused.iter().map(|it| plain(&it.message)).collect();
+        bail!("nothing was drained, because {}; {advice}", reasons.join(", and "));
+    }
+    for interruption in found {
+        jobs.warn(&interruption.message);
+    }
+    Ok(())
+}
+
+/// Moves the tasks off the deactivated agents. It searches again after each wait, during which an agent can return
+/// with more tasks.
+pub(super) async fn move_tasks(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
+    let began = Instant::now();
+    // More tasks may have been launched until the deactivation.
+    let mut found = jobs.with_tasks().await?;
+    if found.is_none() {
+        found = jobs.without_tasks().await?;
+    }
+    while let Some(mut affected) = found {
+        let has_waited = affected.migrate(began, args.migrate_timeout).await?;
+        if !has_waited {
+            break;
+        }
+        found = jobs.with_tasks().await?;
+    }
+    Ok(())
+}
