@@ -270,3 +270,20 @@ fn drain_waits_for_its_turn_and_does_not_count_on_a_draining_agent() {
     let verdict = get(shell.master, &format!("/drain-verdict?agent={}", agents[0])).json();
     assert_eq!(verdict["interruptions"][0]["breaks_min_healthy"], true);
 }
+
+#[test]
+fn drain_that_waits_for_the_lock_does_not_use_its_first_check_after_a_master_restart() {
+    let mut setup = Setup::new(2);
+    setup.start_job(&[SERVICE, "count = 2", "update.min_healthy = 1", "placement.max_per_agent = 1"]);
+    let agents = setup.running("agent_id");
+    request(setup.cluster.master(), "POST", "/drain-lock", &[], b"");
+    let command = setup.shell().command(&format!("maintenance drain {}{}", agents[0], setup.option));
+    let mut drain = Daemon::spawn(&setup.cluster.scratch, "drain", command);
+    until("the wait", || drain.log().contains("waiting for another drain").then_some(()));
+    setup.shell().output(&format!("maintenance drain {} --force --wait", agents[1]));
+
+    setup.cluster.restart_master();
+    assert!(!drain.wait().success(), "{}", drain.log());
+    setup.cluster.until_agents(1);
+    assert_eq!(setup.running("agent_id"), agents[..1]);
+}

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result};
-use libprocess::http::Method;
+use anyhow::Result;
+use libprocess::http::{HeaderMap, Method};
 use serde::Deserialize;
 
-use crate::api::Api;
+use crate::api::{Api, retry_without_leader};
 use crate::output::note;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -24,17 +24,17 @@ struct Attempt {
 
 impl DrainLock {
     pub(super) async fn acquire(master: &Api) -> Result<Self> {
-        let leader = master.leader().await?;
+        let headers = HeaderMap::new();
+        let attempt = || master.send_to_leader(Method::POST, "/drain-lock", &headers, &[]);
         let mut is_waiting = false;
         loop {
-            let body = leader.endpoint(Method::POST, "/drain-lock").await;
-            let body =
-                body.context("cannot exclude concurrent drains (a master before release 0.1.3 cannot)")?;
-            if let Some(token) = serde_json::from_slice::<Attempt>(&body)?.token {
+            let (leader, response) =
+                retry_without_leader("master", master.response_timeout(), attempt).await?;
+            if let Some(token) = serde_json::from_slice::<Attempt>(&leader.read(response).await?)?.token {
                 return Ok(Self { leader, token });
             }
             if !is_waiting {
-                note("waiting for another drain to finish its checks");
+                note("waiting for another drain to finish its checks, which takes at most a minute");
                 is_waiting = true;
             }
             tokio::time::sleep(POLL_INTERVAL).await;

@@ -1,19 +1,23 @@
 //! The checks and the migration that protect jobs from `mesos maintenance drain`.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use anyhow::bail;
+use anyhow::{Context, bail};
 use mesos_api::v1::AgentId;
 use mesos_api::v1::master::Call;
 use mesos_jobs::view::{DrainEffect, Interruption, Migration};
+use tokio::time::timeout;
 
 use super::absent;
 use super::lock::DrainLock;
-use crate::api::Api;
+use crate::api::{Api, NotFound};
 use crate::args::maintenance::Drain;
 use crate::commands::agent_name::unregistered;
 use crate::commands::job::{JobSearch, job_frameworks};
 use crate::output::{line, note, plain, print, table};
+
+/// Leaves time to begin the drain before the lock expires.
+const LOCKED_CHECK_TIME_MAX: Duration = Duration::from_secs(50);
 
 const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
 const UNPROTECTED: &str = "use --migrate to move the tasks first, or --force";
@@ -66,23 +70,38 @@ pub(super) async fn check_and_lock(
         return Ok(None);
     }
     let lock = match DrainLock::acquire(master).await {
-        Ok(lock) => lock,
-        Err(error) => return jobs.go_on_despite(&format!("{error:#}")).map(|()| None),
+        Ok(lock) => Some(lock),
+        Err(error) => {
+            let hint = if error.is::<NotFound>() { " before release 0.1.3 of the master" } else { "" };
+            jobs.go_on_despite(&format!("cannot exclude concurrent drains{hint}: {error:#}"))?;
+            None
+        }
     };
-    if let Err(error) = check_jobs(jobs, args).await {
-        lock.release().await;
+    // The wait has outdated the first check, even if it ended without the lock.
+    let checked = async {
+        let searched = timeout(LOCKED_CHECK_TIME_MAX, interruptions(jobs)).await;
+        let (found, _) =
+            searched.context("nothing was drained, because the last check of the jobs timed out")??;
+        check(jobs, found, args)
+    };
+    if let Err(error) = checked.await {
+        if let Some(lock) = lock {
+            lock.release().await;
+        }
         return Err(error);
     }
-    Ok(Some(lock))
+    Ok(lock)
+}
+
+/// Returns the services that a drain would interrupt now, and whether a job on the agents has a limit.
+async fn interruptions(jobs: &JobSearch<'_>) -> anyhow::Result<(Vec<Interruption>, bool)> {
+    let Some(affected) = jobs.with_tasks().await? else { return Ok((Vec::new(), false)) };
+    Ok((affected.interruptions().await?, affected.has_minimum()))
 }
 
 /// Fails if the drain would break a limit that a job file sets. Returns whether there is such a limit.
 pub(super) async fn check_jobs(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<bool> {
-    let searched = async {
-        let Some(affected) = jobs.with_tasks().await? else { return anyhow::Ok((Vec::new(), false)) };
-        Ok((affected.interruptions().await?, affected.has_minimum()))
-    };
-    match searched.await {
+    match interruptions(jobs).await {
         Ok((found, has_minimum)) => check(jobs, found, args).map(|()| has_minimum),
         Err(error) if args.migrate => Err(error),
         Err(error) => jobs.go_on_unchecked(&error).map(|()| false),
