@@ -413,6 +413,19 @@ fn offer_to_a_nested_role_does_not_reorder_the_roles_for_the_agents_reservations
     }
 }
 
+#[test]
+fn update_that_ends_a_suppression_clears_the_roles_filters() {
+    let mut cluster = Cluster::new();
+    cluster.framework("f", &["r"]).agent("a", "cpus:1;mem:64");
+    let offers = cluster.offers();
+    cluster.decline_all(&offers, 3600.0);
+    let id = framework_id("f");
+    cluster.apply(Input::Suppress { framework: id.clone(), roles: BTreeSet::new() });
+    cluster.apply(Input::UpdateFramework { id, info: info(&["r"], &[]), suppressed_roles: BTreeSet::new() });
+    cluster.tick();
+    assert_eq!(cluster.offers(), offers);
+}
+
 proptest! {
     /// Despite its caching, the allocator makes the same offers as one that recomputes everything.
     #[test]

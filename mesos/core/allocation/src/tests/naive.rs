@@ -130,6 +130,8 @@ impl Naive {
     pub(crate) fn set_roles(&mut self, id: &str, roles: BTreeSet<String>) {
         self.filters.retain(|filter| filter.framework != id || roles.contains(&filter.role));
         let row = self.frameworks.get_mut(id).unwrap();
+        // An update that ends the suppression of a role revives it.
+        self.filters.retain(|filter| filter.framework != id || !row.suppressed.contains(&filter.role));
         (row.roles, row.suppressed) = (roles, BTreeSet::new());
         self.forget_roles();
     }
