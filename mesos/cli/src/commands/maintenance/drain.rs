@@ -40,13 +40,17 @@ pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     let max_grace_period = args.grace_period.map(|it| DurationInfo { nanoseconds: nanoseconds(it) });
     let mark_gone = args.gone.then_some(true);
     let call = |agent_id| Call::drain_agent(DrainAgent { agent_id, max_grace_period, mark_gone });
-    let unregistered = unregistered(&master, &drained).await?;
-    let sent = send(&master, &drained, call).await;
+    let begin = async {
+        let unregistered = unregistered(&master, &drained).await?;
+        send(&master, &drained, call).await?;
+        absent::warn(&unregistered);
+        anyhow::Ok(())
+    };
+    let begun = begin.await;
     if let Some(lock) = lock {
         lock.release().await;
     }
-    sent?;
-    absent::warn(&unregistered);
+    begun?;
     while args.wait && !are_drained(&agents(&master).await?, &drained, args.gone)? {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
