@@ -7,7 +7,7 @@ use mesos_api::v1::{FrameworkInfo, Label, Labels};
 use mesos_auth::{Bundle, Credentials, Role};
 use mesos_coordination::{Election, Group, MasterAddress};
 use mesos_daemon::security::{DaemonNode, Profile, is_true};
-use mesos_jobs::FRAMEWORK_LABEL;
+use mesos_jobs::{FRAMEWORK_LABEL, KILL_PENDING_LABEL};
 use mesos_log::{Log, Network};
 use mesos_modules::{AccessModules, Catalogue, ModuleError};
 use mesos_scheduler::Config;
@@ -132,7 +132,11 @@ impl Flags {
                 node.tls().map_or("http", |_| "https"),
                 node.address()
             )),
-            labels: Some(Labels { labels: vec![Label { key: FRAMEWORK_LABEL.to_owned(), value: None }] }),
+            labels: Some(Labels {
+                labels: [FRAMEWORK_LABEL, KILL_PENDING_LABEL]
+                    .map(|key| Label { key: key.to_owned(), value: None })
+                    .into(),
+            }),
             ..FrameworkInfo::default()
         }
     }

@@ -5,6 +5,7 @@ mod duplicates;
 mod executors;
 pub(crate) mod kill;
 pub(crate) mod launch;
+mod pending_kills;
 pub(crate) mod reconcile;
 mod sharing;
 pub(crate) mod status;

@@ -250,6 +250,11 @@ impl Instance {
         self.tasks.iter().any(Task::is_serving)
     }
 
+    /// Returns whether its only task is healthy until a pending kill reaches it.
+    pub(crate) fn awaits_kill(&self) -> bool {
+        matches!(&self.tasks[..], [task] if task.is_healthy() && task.is_kill_pending)
+    }
+
     /// Returns when it started to wait for an offer.
     pub(crate) fn pending_since(&self) -> Option<Time> {
         match self.wait {

@@ -112,6 +112,7 @@ pub use downgrade::Release;
 pub use error::{Error, ErrorCode};
 pub use inventory::{ClusterView, InventoryError, Scope};
 pub use mesos_discovery::FRAMEWORK_LABEL;
+pub use mesos_task_options::labels::KILL_PENDING_LABEL;
 pub use rollout::{FailedTask, Rollout, RolloutState};
 pub use run::{Parameters, Run, RunState};
 pub use scheduler::{Effect, Event, Output, Scheduler};

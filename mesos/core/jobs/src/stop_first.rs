@@ -77,7 +77,7 @@ impl Job {
             let is_exclusive = self.has_exclusive_task(blocker.key, &blocker.spec);
             let deadline = blocker.pending_since + if is_exclusive { Duration::ZERO } else { SURGE_TIMEOUT };
             step.wake_at(deadline);
-            let loss = u32::from(blocker.task.is_healthy());
+            let loss = u32::from(blocker.task.is_serving());
             let instance = self.instances.get_or_add(blocker.key);
             if step.now < deadline || serving < minimum + loss || is_serial && has_vacancy {
                 instance.may_stop_since = None;

@@ -200,6 +200,7 @@ impl Cluster {
                 if let Some(agent) = self.agent_mut(id) {
                     agent.killed_tasks.add(framework.clone(), IdSet::of(task.clone()));
                 }
+                self.announce_kill(framework, task, cx);
                 if let Some(to) = self.connected_agent(id).filter(|_| !agent.capabilities.agent_draining) {
                     let (framework_id, task_id) = (framework.clone(), task.clone());
                     let kill_policy = self.drain_kill_policy(&agent, framework, task);

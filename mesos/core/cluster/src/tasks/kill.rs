@@ -106,7 +106,8 @@ impl Cluster {
         self.check_kill(&kill)?;
         let KillTask { framework_id, task_id, kill_policy } = kill;
         self.operator_kills.insert((framework_id.clone(), task_id.clone()), principal.unwrap_or_default());
-        self.kill(&framework_id, &Kill { task_id, agent_id: None, kill_policy }, cx);
+        self.kill(&framework_id, &Kill { task_id: task_id.clone(), agent_id: None, kill_policy }, cx);
+        self.announce_kill(&framework_id, &task_id, cx);
         Ok(())
     }
 }

@@ -8,6 +8,7 @@ use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::scheduler::call::reconcile;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, FrameworkId, TaskId, TaskInfo, TaskState};
+use mesos_task_options::labels::{self, KILL_PENDING_LABEL};
 use stout::Time;
 
 use crate::cluster::Cluster;
@@ -108,7 +109,9 @@ impl Cluster {
             RemainingTasks::Named(mut requested) => {
                 for task in requested.drain(..requested.len().min(BATCH_SIZE)) {
                     let lookup = lookup(&self.state, &framework, &task.task_id, task.agent_id.as_ref());
-                    if let Some(update) = reconciliation_update(&framework, &task.task_id, lookup, cx) {
+                    if let Some(update) =
+                        reconciliation_update(&self.state, &framework, &task.task_id, lookup, cx)
+                    {
                         send_update(connection, update, cx);
                     }
                 }
@@ -119,12 +122,7 @@ impl Cluster {
                 let mut tasks = framework.tasks.iter_from(from);
                 let mut last = None;
                 for (task_id, task) in tasks.by_ref().take(BATCH_SIZE) {
-                    let state = task.reported_state();
-                    send_update(
-                        connection,
-                        with_details(task, state, Reason::Reconciliation, LATEST, cx),
-                        cx,
-                    );
+                    send_update(connection, latest_update(&self.state, task, cx), cx);
                     last = Some(task_id.clone());
                 }
                 tasks.next().map(|_| RemainingTasks::After(last))
@@ -154,7 +152,16 @@ fn pending_update(framework: &Framework, task: &TaskInfo, cx: &Step<'_>) -> Stat
     .update(cx)
 }
 
+pub(super) fn latest_update(snapshot: &Snapshot, task: &Task, cx: &Step<'_>) -> StatusUpdate {
+    let mut update = with_details(task, task.reported_state(), Reason::Reconciliation, LATEST, cx);
+    if snapshot.reports_pending_kill(task) {
+        labels::add(&mut update.status.labels, KILL_PENDING_LABEL, "");
+    }
+    update
+}
+
 fn reconciliation_update(
+    snapshot: &Snapshot,
     framework: &Framework,
     task: &TaskId,
     lookup: TaskLookup<'_>,
@@ -162,9 +169,7 @@ fn reconciliation_update(
 ) -> Option<StatusUpdate> {
     let (agent, state, message, since) = match lookup {
         TaskLookup::Pending(pending) => return Some(pending_update(framework, pending, cx)),
-        TaskLookup::Present(task) => {
-            return Some(with_details(task, task.reported_state(), Reason::Reconciliation, LATEST, cx));
-        }
+        TaskLookup::Present(task) => return Some(latest_update(snapshot, task, cx)),
         TaskLookup::Undecided => return None,
         TaskLookup::Gone(agent) => (Some(agent), TaskState::TaskGone, "Task is unknown to the agent", None),
         TaskLookup::Unreachable(agent, since) => {

@@ -2,11 +2,11 @@
 
 use mesos_api::internal::{ExitedExecutorMessage, archive};
 use mesos_api::v1::FrameworkId;
-use mesos_api::v1::scheduler::call;
+use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, DrainConfig, DrainState, DurationInfo, FrameworkInfo, KillPolicy, TaskState};
 use mesos_cluster::{ConnectionId, FromAgent, Input, OperatorAction, OperatorError, SchedulerEvent, ToAgent};
-use mesos_task_options::labels::{self, STOPS_FIRST_LABEL};
+use mesos_task_options::labels::{self, KILL_PENDING_LABEL, STOPS_FIRST_LABEL};
 
 use crate::harness::*;
 
@@ -252,5 +252,25 @@ fn new_master_takes_vacating_frameworks_from_the_agents_report() {
         world.fail_over();
         world.reregister(peer(link), message);
         assert_eq!(vacating(&world, &agent), expected, "{label} {has_ended}");
+    }
+}
+
+#[test]
+fn only_a_framework_that_asks_for_it_learns_of_a_pending_kill() {
+    for (label, expected) in [(KILL_PENDING_LABEL, &[false, true, true][..]), ("other", &[false, false])] {
+        let mut world = World::new();
+        let (agent, _) = world.agent("cpus:4;mem:1024");
+        let mut info = plain();
+        labels::add(&mut info.labels, label, "");
+        let (id, connection) = world.framework(info);
+        world.launch(connection, &id, &["t"]);
+        let reconcile = || Call::reconcile(call::Reconcile::default());
+        world.call(connection, &id, reconcile());
+        done(&mut world, drain(&agent, DrainConfig::default()));
+        done(&mut world, OperatorAction::ReactivateAgent(agent.clone()));
+        world.call(connection, &id, reconcile());
+        let statuses = world.statuses(connection);
+        let pending = statuses.iter().map(|status| labels::has(status.labels.as_ref(), KILL_PENDING_LABEL));
+        assert_eq!(Vec::from_iter(pending), expected, "{label}");
     }
 }

@@ -188,8 +188,10 @@ impl Pass {
 
     /// Returns whether an instance in this stage counts against `parallel`.
     pub(super) fn uses_slot(&self, instance: &Instance, stage: Stage) -> bool {
-        // A broken instance of the old version must not keep the canaries from starting.
-        let is_involved = !self.is_baseline || instance.is_updating;
+        // A broken instance of the old version must not keep the canaries from starting, and an agent that does not
+        // respond to a kill must not hold up the others.
+        let is_exempt = self.is_baseline || instance.awaits_kill();
+        let is_involved = !is_exempt || instance.is_updating;
         is_involved && matches!(stage, Stage::Starting | Stage::Updating | Stage::Down)
     }
 

@@ -8,6 +8,7 @@ use stout::Time;
 use super::{InstanceState, InstanceStatus, Status, Summary};
 use crate::admission::Permission;
 use crate::instance::Instance;
+use crate::job::Job;
 use crate::scheduler::Scheduler;
 use crate::spec::Kind;
 
@@ -145,6 +146,19 @@ impl Status {
     }
 }
 
+impl Job {
+    /// Marks the tasks on other agents as stopping if their migration can stop them at any moment.
+    fn anticipate_stops(&self, status: &mut Status, agents: &[String]) {
+        let leaving = self.tasks().filter(|task| task.is_evicted && self.must_run_alone(task, self.spec()));
+        let leaving: BTreeSet<_> = leaving.map(|task| &task.id).collect();
+        for row in status.instances.iter_mut().filter(|row| !row.is_on(agents)) {
+            if row.task_id.as_ref().is_some_and(|id| leaving.contains(id)) {
+                row.state = InstanceState::Stopping;
+            }
+        }
+    }
+}
+
 impl Scheduler {
     /// Returns what killing the tasks on the agents with these IDs would do.
     pub fn drain_verdict(&self, agents: &[String], visible: Permission<'_>, now: Time) -> DrainVerdict {
@@ -156,7 +170,8 @@ impl Scheduler {
             if moving == 0 && !job.tasks().any(|task| drained.contains(&task.agent)) {
                 continue;
             }
-            let Ok(status) = self.status(&job.spec().name, visible, now) else { continue };
+            let Ok(mut status) = self.status(&job.spec().name, visible, now) else { continue };
+            job.anticipate_stops(&mut status, agents);
             verdict.interruptions.extend(status.interruption(agents));
             verdict.effects.extend(status.drain_effect(agents));
             if moving > 0 {

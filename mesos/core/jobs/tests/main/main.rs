@@ -13,6 +13,7 @@ mod late_agents;
 mod launch_outages;
 mod moves;
 mod owners;
+mod pending_kills;
 mod placement;
 mod recovery;
 mod room;

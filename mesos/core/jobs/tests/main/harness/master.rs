@@ -75,6 +75,8 @@ pub(crate) struct Running {
     is_lapsing: bool,
     /// When it ends, if it is being killed.
     killed_at: Option<Time>,
+    /// Whether the master has a kill that the agent has not received.
+    is_kill_pending: bool,
     /// What its executor has received.
     hashes: BTreeMap<String, u64>,
 }
@@ -200,6 +202,7 @@ impl Model {
 
     /// Elects a new master, which has forgotten the terminated tasks.
     pub(crate) fn fail_over(&mut self) {
+        self.tasks.values_mut().for_each(|task| task.is_kill_pending = false);
         self.completed.clear();
         self.is_subscribed = false;
         self.events.push_back(Event::Disconnected("no master".to_owned()));
@@ -275,6 +278,10 @@ impl Model {
             let is_from_agent = self.condition(agent) == Condition::Denying;
             status.set_source(if is_from_agent { Source::Agent } else { Source::Master });
         }
+        if reason == Some(Reason::Reconciliation) && self.tasks.get(task).is_some_and(|it| it.is_kill_pending)
+        {
+            labels::add(&mut status.labels, labels::KILL_PENDING_LABEL, "");
+        }
         self.add_check_results(&mut status);
         let is_from_agent = state.is_terminal() && reason != Some(Reason::Reconciliation);
         if is_from_agent && (!self.is_subscribed || !self.condition(agent).is_registered()) {
@@ -289,6 +296,14 @@ impl Model {
         self.ends.insert(id.to_owned(), (state, self.now));
         self.send_status(id, &info.agent_id.value, state, reason);
         self.completed.push((info, state));
+    }
+
+    /// Kills an agent's tasks as a drain does, but the agent does not respond.
+    pub(crate) fn kill_without_effect(&mut self, agent: &str) {
+        for id in self.tasks_on(agent) {
+            self.tasks.get_mut(&id).unwrap().is_kill_pending = true;
+            self.send_status(&id, agent, self.tasks[&id].state(), Some(Reason::Reconciliation));
+        }
     }
 
     /// Ends an agent's tasks without any update, as when its machine is destroyed.
@@ -484,6 +499,7 @@ impl Model {
                 started: self.now,
                 is_lapsing,
                 killed_at: None,
+                is_kill_pending: false,
                 hashes: BTreeMap::new(),
             };
             self.tasks.insert(id, task);

@@ -1,0 +1,80 @@
+//! Tasks that still serve, but are about to stop.
+
+use mesos_jobs::Change;
+
+use crate::harness::{Condition, Harness};
+
+/// Returns a service with instances on agents `a` and `b`. Agent `c` is deactivated.
+fn pair(update: &str) -> Harness {
+    let mut harness = Harness::new(&["a", "b", "c"]);
+    let service = "command = 'a'; count = 2; ports.http = 0; placement.max_per_agent = 1";
+    harness.set("c", Condition::Deactivated);
+    harness.apply(&format!("{service}; update = {{ min_healthy = 1, {update} }}")).run(60);
+    assert_eq!(harness.summary().healthy, 2);
+    harness
+}
+
+fn migrate_from_a() -> Change {
+    Change::Migrate { agents: vec!["a".to_owned()] }
+}
+
+fn may_drain(harness: &Harness, agent: &str) -> bool {
+    let verdict = harness.scheduler.drain_verdict(&[agent.to_owned()], &|_| true, harness.now());
+    verdict.interruptions.iter().all(|it| !it.breaks_min_healthy)
+}
+
+#[test]
+fn task_stays_in_discovery_but_does_not_count_until_the_master_loses_the_kill() {
+    let mut harness = pair("parallel = 1");
+    harness.cluster.kill_without_effect("b");
+    harness.run(1);
+    assert!(!may_drain(&harness, "a"));
+    assert_eq!(harness.scheduler.endpoints(None, None, &|_| true).unwrap().len(), 2);
+    harness.fail_over(1).run(5);
+    assert!(!may_drain(&harness, "a"));
+    harness.cluster.fail_over();
+    harness.run(15);
+    assert!(may_drain(&harness, "a"));
+}
+
+#[test]
+fn last_task_that_will_keep_serving_does_not_stop_first() {
+    for change in [migrate_from_a(), Change::Restart { pull: false }] {
+        let mut harness = pair("stop_first = true, parallel = 2");
+        let last = harness.cluster.tasks_on("a");
+        harness.set("b", Condition::Disconnected).set("c", Condition::Normal);
+        harness.cluster.kill_without_effect("b");
+        harness.run(1);
+        harness.change(change).run(60);
+        assert_eq!(harness.cluster.tasks_on("a"), last);
+    }
+}
+
+#[test]
+fn pending_kill_does_not_hold_up_a_move_that_starts_its_successor_first() {
+    let mut harness = pair("parallel = 1");
+    harness.set("b", Condition::Disconnected).set("c", Condition::Normal);
+    harness.cluster.kill_without_effect("b");
+    harness.set("a", Condition::Deactivated).run(1);
+    harness.change(migrate_from_a()).run(60);
+    assert_eq!(["a", "c"].map(|agent| harness.cluster.tasks_on(agent).len()), [0, 1]);
+}
+
+#[test]
+fn old_task_does_not_retire_for_a_successor_that_is_to_be_killed() {
+    let mut harness = pair("healthy_for = '30s'");
+    harness.set("a", Condition::Deactivated).set("c", Condition::Normal).change(migrate_from_a()).run(15);
+    harness.cluster.kill_without_effect("c");
+    harness.run(60);
+    assert_eq!(["a", "c"].map(|agent| harness.cluster.tasks_on(agent).len()), [1, 1]);
+}
+
+#[test]
+fn drain_does_not_count_on_a_moving_task_that_stops_first() {
+    for stops_first in [false, true] {
+        let mut harness = pair(&format!("stop_first = {stops_first}"));
+        harness.set("a", Condition::Deactivated).change(migrate_from_a()).run(1);
+        assert_eq!(harness.summary().healthy, 2);
+        assert_eq!((may_drain(&harness, "a"), may_drain(&harness, "b")), (true, !stops_first));
+    }
+}
