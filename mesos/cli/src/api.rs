@@ -76,6 +76,18 @@ impl std::fmt::Display for InvalidField {
 
 impl std::error::Error for InvalidField {}
 
+/// The daemon does not support or does not allow the request.
+#[derive(Debug)]
+pub(crate) struct Refused(String);
+
+impl std::fmt::Display for Refused {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for Refused {}
+
 /// A failed request that some callers handle specially, with its message.
 #[derive(Debug)]
 pub(crate) enum RequestError {
@@ -484,6 +496,9 @@ impl Api {
             code.as_deref() == Some(ErrorCode::NoLeader.as_str()) || NOT_READY.contains(&text.as_str());
         if status == StatusCode::SERVICE_UNAVAILABLE && is_not_ready {
             bail!(RequestError::NoLeader(message));
+        }
+        if status.is_client_error() || status == StatusCode::NOT_IMPLEMENTED {
+            bail!(Refused(message));
         }
         bail!(message)
     }

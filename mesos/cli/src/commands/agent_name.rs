@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use anyhow::bail;
 use libprocess::Upid;
+use mesos_api::ext::v1 as ext;
+use mesos_api::ext::v1::response::list_absent_agents;
 use mesos_api::v1::AgentId;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
@@ -14,6 +16,12 @@ use crate::short_id::is_id_or_short;
 /// Returns the registered agents.
 pub(super) async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
     Ok(master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents)
+}
+
+/// Returns the agents that the master knows of, and that are not registered.
+pub(super) async fn absent_agents(master: &Api) -> anyhow::Result<Vec<list_absent_agents::Agent>> {
+    let list = ext::Call { r#type: Some(ext::call::Type::ListAbsentAgents.into()), ..ext::Call::default() };
+    Ok(master.call_extension(&list).await?.list_absent_agents.unwrap_or_default().agents)
 }
 
 /// Returns those of the `selected` agents that are not registered.

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Result, anyhow};
-use mesos_api::ext::v1 as ext;
 use mesos_api::ext::v1::response::list_absent_agents::agent::State;
 use mesos_api::v1::FrameworkId;
 use mesos_api::v1::master::Call;
@@ -13,6 +12,7 @@ use serde::Serialize;
 use serde_json::json;
 use tokio::time::timeout;
 
+use super::agent_name::absent_agents;
 use super::job::{Client, job_frameworks};
 use crate::api::Api;
 use crate::args::job::Server;
@@ -83,8 +83,7 @@ async fn of_jobs(args: &Server, frameworks: &BTreeSet<FrameworkId>) -> Result<Ve
 
 async fn of_agents(master: &Api) -> Result<Vec<Problem>> {
     let mut problems = Vec::new();
-    let list = ext::Call { r#type: Some(ext::call::Type::ListAbsentAgents.into()), ..ext::Call::default() };
-    for agent in master.call_extension(&list).await?.list_absent_agents.unwrap_or_default().agents {
+    for agent in absent_agents(master).await? {
         let (state, reason) = match agent.state() {
             State::Unreachable => {
                 ("unreachable", "it has stopped responding, and its tasks may still be running")

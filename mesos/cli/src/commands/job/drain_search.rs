@@ -12,7 +12,7 @@ use serde::Deserialize;
 
 use super::client::Client;
 use super::migration::Affected;
-use crate::api::Api;
+use crate::api::{Api, Refused, retry_without_leader};
 use crate::args::maintenance::Drain;
 use crate::commands::agent_name::unregistered;
 use crate::output::{note, plain};
@@ -75,7 +75,7 @@ impl<'a> JobSearch<'a> {
     /// Returns a way to wait for the instances that have already left the agents. Returns `None` if no job server
     /// responds, unless an instance with `update.stop_first` may be among them.
     pub(crate) async fn without_tasks(&self) -> Result<Option<Affected>> {
-        let vacated = Progress::of(self.master).await.vacated_agents;
+        let vacated = self.progress().await?.vacated_agents;
         let is_vacated = self.agents.iter().any(|id| vacated.contains(&id.value));
         if is_vacated {
             self.expect_one_server().await?;
@@ -126,10 +126,17 @@ impl<'a> JobSearch<'a> {
         Client::has_server(&self.args.job_servers, &self.args.what.master).await
     }
 
+    async fn progress(&self) -> Result<Progress> {
+        Progress::of(self.master).await.or_else(|error| {
+            self.go_on_despite(&format!("cannot check for other drains and migrations: {error:#}"))?;
+            Ok(Progress::default())
+        })
+    }
+
     async fn connect(&self) -> Result<Affected> {
         let client = Client::at(&self.args.job_servers, &self.args.what.master).await?;
         // Read before the jobs, because an agent leaves the list only after their server has seen its tasks end.
-        let draining = Progress::of(self.master).await.draining_agents;
+        let draining = self.progress().await?.draining_agents;
         Ok(Affected::new(client, self.agents, draining))
     }
 }
@@ -160,6 +167,7 @@ async fn jobs_on(master: &Api, agents: &[AgentId]) -> Result<BTreeSet<(Framework
 
 /// What the master knows of the drains and migrations in progress.
 #[derive(Default, Deserialize)]
+#[serde(default)]
 struct Progress {
     draining_agents: Vec<String>,
     /// The agents that a task with `update.stop_first` may have left.
@@ -168,10 +176,14 @@ struct Progress {
 
 impl Progress {
     /// Returns empty lists if the master is older than release 0.1.3, or an operator has disabled the route.
-    async fn of(master: &Api) -> Self {
-        let sent = master.send_to_leader(Method::GET, "/job-servers", &HeaderMap::new(), &[]).await;
-        let Ok((leader, response)) = sent else { return Self::default() };
-        let body = leader.read(response).await.unwrap_or_default();
-        serde_json::from_slice(&body).unwrap_or_default()
+    async fn of(master: &Api) -> Result<Self> {
+        let headers = HeaderMap::new();
+        let attempt = || master.send_to_leader(Method::GET, "/job-servers", &headers, &[]);
+        let (leader, response) =
+            match retry_without_leader("master", master.response_timeout(), attempt).await {
+                Err(error) if error.is::<Refused>() => return Ok(Self::default()),
+                sent => sent?,
+            };
+        Ok(serde_json::from_slice(&leader.read(response).await?)?)
     }
 }

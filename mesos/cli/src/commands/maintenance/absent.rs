@@ -3,13 +3,12 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
-use mesos_api::ext::v1 as ext;
 use mesos_api::ext::v1::response::list_absent_agents::agent::State;
 use mesos_api::v1::AgentId;
 use mesos_api::v1::master::Call;
 
-use crate::api::Api;
-use crate::commands::agent_name::unregistered;
+use crate::api::{Api, Refused};
+use crate::commands::agent_name::{absent_agents, unregistered};
 use crate::output::{note, plain};
 
 /// Long enough for a working agent to find a new master, without holding up the drain of a broken one.
@@ -35,18 +34,19 @@ async fn any_is_expected(master: &Api, agents: &[AgentId]) -> Result<bool> {
 }
 
 /// Returns the agents that are not registered but can return, unless the master cannot tell, as Apache Mesos cannot.
-async fn may_return(master: &Api) -> Option<Vec<AgentId>> {
-    let list = ext::Call { r#type: Some(ext::call::Type::ListAbsentAgents.into()), ..ext::Call::default() };
-    let absent = master.call_extension(&list).await.ok()?.list_absent_agents.unwrap_or_default().agents;
-    Some(
-        absent.into_iter().filter(|agent| agent.state() != State::Gone).map(|agent| agent.agent_id).collect(),
-    )
+async fn may_return(master: &Api) -> Result<Option<Vec<AgentId>>> {
+    let absent = match absent_agents(master).await {
+        Err(error) if error.is::<Refused>() => return Ok(None),
+        absent => absent?,
+    };
+    let returning = absent.into_iter().filter(|agent| agent.state() != State::Gone);
+    Ok(Some(returning.map(|agent| agent.agent_id).collect()))
 }
 
 /// Fails for an agent that the master would refuse to drain.
 pub(super) async fn require_known(master: &Api, agents: &[AgentId]) -> Result<()> {
     // An agent that reregisters between the two requests is in both lists.
-    let Some(absent) = may_return(master).await else { return Ok(()) };
+    let Some(absent) = may_return(master).await? else { return Ok(()) };
     match unregistered(master, agents).await?.iter().find(|id| !absent.contains(id)) {
         Some(id) => bail!("agent '{id}' not found; name an agent that is not registered by its full ID"),
         None => Ok(()),
@@ -55,7 +55,7 @@ pub(super) async fn require_known(master: &Api, agents: &[AgentId]) -> Result<()
 
 /// Fails if one of the agents, which are not registered, is only absent.
 pub(super) async fn require_gone(master: &Api, agents: &[AgentId]) -> Result<()> {
-    match may_return(master).await.unwrap_or_default().iter().find(|id| agents.contains(id)) {
+    match may_return(master).await?.unwrap_or_default().iter().find(|id| agents.contains(id)) {
         Some(id) => {
             bail!("agent '{id}' is not registered, and not gone yet: draining resumes when it reregisters")
         }

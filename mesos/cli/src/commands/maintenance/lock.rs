@@ -25,6 +25,7 @@ struct Attempt {
 impl DrainLock {
     pub(super) async fn acquire(master: &Api) -> Result<Self> {
         let headers = HeaderMap::new();
+        let master = master.identified();
         let attempt = || master.send_to_leader(Method::POST, "/drain-lock", &headers, &[]);
         let mut is_waiting = false;
         loop {
