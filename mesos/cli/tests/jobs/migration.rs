@@ -5,6 +5,8 @@ use nix::sys::signal::{Signal, kill};
 use super::{SERVICE, running, serve, start_job_that_cannot_restart, write};
 use crate::harness::{Browser, Cluster, Daemon, Shell, get, request, until};
 
+const PAIR: [&str; 4] = [SERVICE, "count = 2", "update.min_healthy = 1", "placement.max_per_agent = 1"];
+
 /// A cluster with a separate job server.
 struct Setup {
     server: Daemon,
@@ -249,7 +251,7 @@ fn job_of_another_server_or_a_mistyped_agent_stops_the_drain_before_any_change()
 #[test]
 fn drain_waits_for_its_turn_and_does_not_count_on_a_draining_agent() {
     let mut setup = Setup::new(2);
-    setup.start_job(&[SERVICE, "count = 2", "update.min_healthy = 1", "placement.max_per_agent = 1"]);
+    setup.start_job(&PAIR);
     let agents = setup.running("agent_id");
     let other = setup.agent_number(&agents[1]);
     // The task of this agent outlasts its drain.
@@ -274,7 +276,7 @@ fn drain_waits_for_its_turn_and_does_not_count_on_a_draining_agent() {
 #[test]
 fn drain_that_waits_for_the_lock_does_not_use_its_first_check_after_a_master_restart() {
     let mut setup = Setup::new(2);
-    setup.start_job(&[SERVICE, "count = 2", "update.min_healthy = 1", "placement.max_per_agent = 1"]);
+    setup.start_job(&PAIR);
     let agents = setup.running("agent_id");
     request(setup.cluster.master(), "POST", "/drain-lock", &[], b"");
     let command = setup.shell().command(&format!("maintenance drain {}{}", agents[0], setup.option));
@@ -286,4 +288,59 @@ fn drain_that_waits_for_the_lock_does_not_use_its_first_check_after_a_master_res
     assert!(!drain.wait().success(), "{}", drain.log());
     setup.cluster.until_agents(1);
     assert_eq!(setup.running("agent_id"), agents[..1]);
+}
+
+#[test]
+fn task_with_a_pending_kill_justifies_neither_a_drain_nor_a_stop() {
+    for is_drained in [true, false] {
+        let mut setup = Setup::new(2);
+        setup.start_job(&[&PAIR[..], &["update.stop_first = true"]].concat());
+        let (agents, tasks) = (setup.running("agent_id"), setup.running("task_id"));
+        let hung = setup.cluster.agent_pid(setup.agent_number(&agents[1]));
+        setup.cluster.add_agent(&[]);
+        setup.cluster.until_agents(3);
+        kill(hung, Signal::SIGSTOP).unwrap();
+        let shell = setup.shell();
+        let mut _kill = None;
+        if is_drained {
+            shell.output(&format!("maintenance drain {}{}", agents[1], setup.option));
+            shell.output(&format!("maintenance reactivate {}", agents[1]));
+        } else {
+            _kill = Some(Daemon::spawn(
+                shell.scratch,
+                "kill",
+                shell.command(&format!("tasks kill {}", tasks[1])),
+            ));
+        }
+        until("the pending kill", || (setup.running("task_id") == tasks[..1]).then_some(()));
+
+        shell.fails(&format!("maintenance drain {}{}", agents[0], setup.option), "would have 0 of 2");
+        shell.fails(&format!("{} --migrate-timeout 3secs", setup.drain(&agents[0])), "timed out");
+        assert_eq!(setup.running("task_id"), tasks[..1]);
+        kill(hung, Signal::SIGCONT).unwrap();
+        shell.output(&setup.drain(&agents[0]));
+    }
+}
+
+#[test]
+fn migration_does_not_begin_while_another_drain_holds_the_lock() {
+    let setup = Setup::new(2);
+    let agent = setup.start_job(&PAIR);
+    let shell = setup.shell();
+    let lock = |query: &str| request(shell.master, "POST", &format!("/drain-lock{query}"), &[], b"");
+    let is_moving =
+        || !get(shell.master, &format!("/drain-verdict?agent={agent}")).json()["moves"][0].is_null();
+    let browser = Browser::start();
+    let token = lock("").json()["token"].take();
+    let drain = Daemon::spawn(shell.scratch, "drain", shell.command(&setup.drain(&agent)));
+    until("the wait", || drain.log().contains("waiting for another drain").then_some(()));
+    if let Some(browser) = &browser {
+        super::webui::open_drain_dialog(browser, &setup.cluster, &agent);
+        browser.shows("web: 1 task is moved first");
+        browser.run("document.querySelector('dialog [type=submit]').click()");
+        browser.shows("Waiting for another drain");
+    }
+    assert!(!is_moving());
+    lock(&format!("?release={token}"));
+    until("the move", || is_moving().then_some(()));
 }

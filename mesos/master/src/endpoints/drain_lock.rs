@@ -1,6 +1,7 @@
-//! `/drain-lock`: an advisory lock that the CLI and the web UI hold from their last check of the jobs until the drain.
+//! `/drain-lock`: an advisory lock that the CLI and the web UI hold from their last check of the jobs until the drain,
+//! and while they request a migration.
 //!
-//! Without it, two drains could each count on the instances that the other is about to kill.
+//! Without it, two drains could each count on the instances that the other is about to stop.
 
 use std::time::Duration;
 
@@ -28,7 +29,8 @@ impl DrainLock {
         if self.held_until.is_some_and(|end| now < end) {
             return None;
         }
-        self.token += 1;
+        // The holder of a previous master's lock must not release this one.
+        self.token = (self.token + 1).max((now - Time::EPOCH).as_millis() as u64);
         self.held_until = Some(now + LEASE);
         Some(self.token)
     }
@@ -72,5 +74,15 @@ mod tests {
         assert_eq!(lock.acquire(later), None);
         lock.release(current);
         assert!(lock.acquire(later).is_some());
+    }
+
+    #[test]
+    fn token_of_a_previous_master_releases_nothing() {
+        let stale = DrainLock::default().acquire(Time::EPOCH + LEASE).unwrap();
+        let later = Time::EPOCH + LEASE + Duration::from_secs(1);
+        let mut lock = DrainLock::default();
+        lock.acquire(later).unwrap();
+        lock.release(stale);
+        assert_eq!(lock.acquire(later), None);
     }
 }

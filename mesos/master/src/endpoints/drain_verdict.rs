@@ -24,9 +24,8 @@ struct Verdict {
     moves: Vec<Value>,
 }
 
-/// Asks the trusted servers that have a task on the agent. The others are listed as unchecked. For a deactivated
-/// agent, it asks all trusted servers, because their instances may be on the way to another. A server without
-/// a task there is then unchecked only if it has vacated the agent.
+/// Asks all trusted servers, because an instance that has left the agent may not have arrived on another. A server
+/// that is not asked or does not respond is listed as unchecked if it has a task on the agent, or has vacated it.
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
@@ -37,10 +36,8 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         agent.ok_or_else(|| Response::not_found().with_text(format!("No agent '{id}' is registered")))?;
     let visibility = gate::visibility(&master, &request).await?;
     let servers = trusted(master.node(), &view, &visibility);
-    let mut users: BTreeSet<_> = agent.tasks.keys().collect();
-    if agent.deactivation.is_some() {
-        users.extend(servers.iter().map(|server| &server.framework));
-    }
+    let users: BTreeSet<_> =
+        agent.tasks.keys().chain(servers.iter().map(|server| &server.framework)).collect();
     let users = users.into_iter().filter_map(|framework| view.snapshot.framework(framework));
     let users: Vec<_> =
         users.filter(|it| is_job_server(&it.info, None) && visibility.framework(&it.info)).collect();

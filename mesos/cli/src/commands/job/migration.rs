@@ -156,10 +156,7 @@ impl Affected {
     pub(crate) async fn migrate(&mut self, began: Instant, limit: Duration) -> Result<bool> {
         let mut printed = BTreeSet::new();
         loop {
-            let mut remaining = Vec::new();
-            for job in &self.jobs {
-                remaining.extend(self.move_job(job).await?);
-            }
+            let mut remaining = self.request_moves().await?;
             remaining.extend(self.unfinished_moves().await?);
             if remaining.is_empty() {
                 return Ok(!printed.is_empty());
@@ -177,7 +174,15 @@ impl Affected {
         }
     }
 
-    /// Requests a job's move, and describes what is left to wait for.
+    /// Requests the move of each job, and describes what is left to wait for.
+    pub(crate) async fn request_moves(&self) -> Result<Vec<String>> {
+        let mut remaining = Vec::new();
+        for job in &self.jobs {
+            remaining.extend(self.move_job(job).await?);
+        }
+        Ok(remaining)
+    }
+
     async fn move_job(&self, job: &Status) -> Result<Option<String>> {
         let name = &job.summary.name;
         let left = self.tasks_left(job);

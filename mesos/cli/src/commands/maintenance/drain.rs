@@ -92,7 +92,7 @@ async fn prepare(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
     absent::await_reregistration(master, agents, args.migrate_timeout).await?;
     check_jobs(&jobs, args).await?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
-    move_tasks(&jobs, args).await.context(
+    move_tasks(master, &jobs, args).await.context(
         "the agents are deactivated but not drained; repeat the command, omit --migrate to drain them at once, or run \
          'mesos maintenance reactivate'",
     )?;

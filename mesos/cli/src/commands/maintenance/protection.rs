@@ -69,14 +69,7 @@ pub(super) async fn check_and_lock(
     if !needs_lock {
         return Ok(None);
     }
-    let lock = match DrainLock::acquire(master).await {
-        Ok(lock) => Some(lock),
-        Err(error) => {
-            let hint = if error.is::<NotFound>() { " before release 0.1.3 of the master" } else { "" };
-            jobs.go_on_despite(&format!("cannot exclude concurrent drains{hint}: {error:#}"))?;
-            None
-        }
-    };
+    let lock = acquire_lock(master, jobs).await?;
     // The wait has outdated the first check, even if it ended without the lock.
     let checked = async {
         let searched = timeout(LOCKED_CHECK_TIME_MAX, interruptions(jobs)).await;
@@ -91,6 +84,18 @@ pub(super) async fn check_and_lock(
         return Err(error);
     }
     Ok(lock)
+}
+
+/// Returns `None` if the drain goes on without the lock.
+async fn acquire_lock(master: &Api, jobs: &JobSearch<'_>) -> anyhow::Result<Option<DrainLock>> {
+    match DrainLock::acquire(master).await {
+        Ok(lock) => Ok(Some(lock)),
+        Err(error) => {
+            let hint = if error.is::<NotFound>() { " before release 0.1.3 of the master" } else { "" };
+            jobs.go_on_despite(&format!("cannot exclude concurrent drains{hint}: {error:#}"))?;
+            Ok(None)
+        }
+    }
 }
 
 /// Returns the services that a drain would interrupt now, and whether a job on the agents has a limit.
@@ -125,7 +130,7 @@ fn check(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> an
 
 /// Moves the tasks off the deactivated agents. It searches again after each wait, during which an agent can return
 /// with more tasks.
-pub(super) async fn move_tasks(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
+pub(super) async fn move_tasks(master: &Api, jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
     let began = Instant::now();
     // More tasks may have been launched until the deactivation.
     let mut found = jobs.with_tasks().await?;
@@ -133,6 +138,15 @@ pub(super) async fn move_tasks(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Re
         found = jobs.without_tasks().await?;
     }
     while let Some(mut affected) = found {
+        if affected.has_minimum() && !args.force {
+            // A move can stop a task on which another drain has just counted.
+            let lock = acquire_lock(master, jobs).await?;
+            let requested = affected.request_moves().await;
+            if let Some(lock) = lock {
+                lock.release().await;
+            }
+            requested?;
+        }
         let has_waited = affected.migrate(began, args.migrate_timeout).await?;
         if !has_waited {
             break;

@@ -15,6 +15,8 @@ import { ask, tell } from '../parts.js';
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
 const UNCHECKED = 'The effect on some jobs could not be checked, because the agent is not registered, or their job server is not trusted, not responding, or older than 0.1.3.';
 const NO_SERVER = 'No job server has responded, so an earlier migration from this agent may be unfinished.';
+// Leaves time to begin the drain before the lock expires.
+const LOCKED_CHECK_MS_MAX = 50_000;
 
 /** @type {(agent: Agent) => Promise<Verdict>} */
 const verdictOf = (agent) => get('drain-verdict', { agent: agent.id })
@@ -48,6 +50,8 @@ export async function askToDrain(agent) {
   let hadMoves = false;
   const effects = h('span', {});
   const progress = h('b', { class: 'effect', role: 'status' });
+  /** @type {(text: string) => void} */
+  const report = (text) => show(progress, text);
   /** @type {(name: string) => HTMLInputElement} */
   const field = (name) => /** @type {HTMLInputElement} */ (effects.closest('form')?.elements.namedItem(name));
   const mustForce = () => interruptions(verdict, field('migrate').checked).some((it) => it.breaks_min_healthy);
@@ -70,18 +74,20 @@ export async function askToDrain(agent) {
   const run = async ({ migrate, force, seconds }) => {
     await check(Boolean(migrate), Boolean(force));
     const hasJobs = verdict.effects.length > 0 || verdict.moves.length > 0;
-    if (migrate && hasJobs && !await moveJobs(agent, (text) => show(progress, text), () => effects.isConnected)) {
+    if (migrate && hasJobs && !await moveJobs(agent, report, () => effects.isConnected)) {
       tell(`${agent.hostname} is deactivated, but not drained. Moves that have begun continue.`);
       return;
     }
-    if (migrate && hasJobs) show(progress, 'The agent is deactivated.');
+    if (migrate && hasJobs) report('The agent is deactivated.');
     const drain = () => call('DRAIN_AGENT', { agent_id: { value: agent.id }, ...(seconds && { max_grace_period: { nanoseconds: Number(seconds) * 1e9 } }) });
     const checkAndDrain = async () => {
+      const began = Date.now();
       await check(Boolean(migrate), false);
+      if (Date.now() - began > LOCKED_CHECK_MS_MAX) throw new Error('Nothing was drained, because the last check of the jobs timed out.');
       if (!effects.isConnected) throw new Error('The drain was canceled.');
       await drain();
     };
-    await (hasJobs && !force ? withDrainLock(checkAndDrain) : drain());
+    await (hasJobs && !force ? withDrainLock(checkAndDrain, report) : drain());
     tell(`${agent.hostname} is draining.`);
   };
   ask(/** @type {Parameters<typeof ask>[0]} */ (/** @type {unknown} */ ({
@@ -107,6 +113,7 @@ async function moveJobs(agent, report, isWanted) {
   await call('DEACTIVATE_AGENT', { agent_id: { value: agent.id } });
   /** @type {Set<string>} */
   const servers = new Set();
+  let hasRequested = false;
   while (isWanted()) {
     const { effects, moves, checked, unchecked } = await verdictOf(agent);
     const left = effects.filter((effect) => effect.migration !== 'stays');
@@ -120,27 +127,39 @@ async function moveJobs(agent, report, isWanted) {
     const isComplete = unchecked.length === 0 && [...servers].every((name) => checked.includes(name));
     if (names.length === 0 && isComplete) return isWanted();
     report(`The agent is deactivated. Keep this dialog open while it waits for ${names.join(', ') || 'the job server'}.`);
-    // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
-    for (const { server, job } of left.filter((effect) => effect.migration === 'moves')) {
-      const path = `job-actions/${server}/${encodeURIComponent(job)}/migrate`;
-      await send(path, { method: 'POST', body: JSON.stringify({ agents: [agent.id] }) }).catch((error) => {
-        throw new Error(`The agent is deactivated but not drained, because ${job} cannot be moved: ${error.message}`);
-      });
-    }
+    const moving = left.filter((effect) => effect.migration === 'moves');
+    const request = async () => {
+      if (isWanted()) await requestMoves(agent, moving);
+    };
+    // A move can stop a task on which another drain has just counted. Repeating the request covers a task that was
+    // launched just before the deactivation.
+    await (hasRequested || moving.length === 0 ? request() : withDrainLock(request, report));
+    hasRequested ||= moving.length > 0;
     await new Promise((resolve) => { setTimeout(resolve, 1000); });
   }
   return false;
 }
 
+/** @type {(agent: Agent, effects: Effect[]) => Promise<void>} */
+async function requestMoves(agent, effects) {
+  for (const { server, job } of effects) {
+    const path = `job-actions/${server}/${encodeURIComponent(job)}/migrate`;
+    await send(path, { method: 'POST', body: JSON.stringify({ agents: [agent.id] }) }).catch((error) => {
+      throw new Error(`The agent is deactivated but not drained, because ${job} cannot be moved: ${error.message}`);
+    });
+  }
+}
+
 /**
  * Runs an action while no other client can check and begin a drain.
- * @type {(action: () => Promise<void>) => Promise<void>}
+ * @type {(action: () => Promise<void>, report: (text: string) => void) => Promise<void>}
  */
-async function withDrainLock(action) {
+async function withDrainLock(action, report) {
   /** @type {() => Promise<?number>} */
   const acquire = async () => (await (await send('drain-lock', { method: 'POST' })).json()).token;
   let token = await acquire();
   while (token === null) {
+    report('Waiting for another drain to finish its checks, which takes at most a minute.');
     await new Promise((resolve) => { setTimeout(resolve, 200); });
     token = await acquire();
   }
