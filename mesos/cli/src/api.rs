@@ -44,6 +44,10 @@ const NOT_READY: [&str; 5] = [
     "Process 'jobs' is not running",
 ];
 
+/// The responses to a call that is unknown, and to a route that is missing or disabled.
+const REFUSALS: [StatusCode; 4] =
+    [StatusCode::BAD_REQUEST, StatusCode::FORBIDDEN, StatusCode::NOT_FOUND, StatusCode::NOT_IMPLEMENTED];
+
 const MASTER: &str = "master";
 
 /// Error for a 404 response: the requested object does not exist on the daemon.
@@ -497,7 +501,7 @@ impl Api {
         if status == StatusCode::SERVICE_UNAVAILABLE && is_not_ready {
             bail!(RequestError::NoLeader(message));
         }
-        if status.is_client_error() || status == StatusCode::NOT_IMPLEMENTED {
+        if REFUSALS.contains(&status) {
             bail!(Refused(message));
         }
         bail!(message)

@@ -139,3 +139,20 @@ fn commands_follow_a_redirect_to_the_leader() {
         assert_eq!((run.code, run.stdout.as_str()), (Some(0), "led\n"), "{}", run.stderr);
     }
 }
+
+#[test]
+fn drain_takes_only_a_refusal_for_a_master_that_cannot_list_absent_agents() {
+    for (status, code) in [(400, 0), (404, 0), (408, 1), (429, 1), (500, 1)] {
+        let master = server(move |mut stream, _| {
+            let mut request = [0; 65536];
+            let _ = stream.read(&mut request);
+            let status = if request.starts_with(b"POST /api/ext/") { status } else { 200 };
+            let _ = write!(stream, "HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
+            // Closing with an unread body would reset the connection.
+            let _ = std::io::copy(&mut stream, &mut std::io::sink());
+        });
+        let arguments = ["maintenance", "drain", "a", "--force", "--gone", "--wait", "--master", &master];
+        let done = call(&Scratch::new(), &arguments);
+        assert_eq!(done.code, Some(code), "{status}: {done:?}");
+    }
+}
