@@ -294,7 +294,13 @@ fn drain_that_waits_for_the_lock_does_not_use_its_first_check_after_a_master_res
 fn task_with_a_pending_kill_justifies_neither_a_drain_nor_a_stop() {
     for is_drained in [true, false] {
         let mut setup = Setup::new(2);
-        setup.start_job(&[&PAIR[..], &["update.stop_first = true"]].concat());
+        setup.start_job(
+            &[
+                &PAIR[..],
+                &["update.stop_first = true", "sidecars = [{ name = 'side', command = 'exec sleep 1000' }]"],
+            ]
+            .concat(),
+        );
         let (agents, tasks) = (setup.running("agent_id"), setup.running("task_id"));
         let hung = setup.cluster.agent_pid(setup.agent_number(&agents[1]));
         setup.cluster.add_agent(&[]);
@@ -309,7 +315,7 @@ fn task_with_a_pending_kill_justifies_neither_a_drain_nor_a_stop() {
             _kill = Some(Daemon::spawn(
                 shell.scratch,
                 "kill",
-                shell.command(&format!("tasks kill {}", tasks[1])),
+                shell.command(&format!("tasks kill {}.side", tasks[1])),
             ));
         }
         until("the pending kill", || (setup.running("task_id") == tasks[..1]).then_some(()));

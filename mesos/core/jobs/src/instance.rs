@@ -250,11 +250,6 @@ impl Instance {
         self.tasks.iter().any(Task::is_serving)
     }
 
-    /// Returns whether its only task is healthy until a pending kill reaches it.
-    pub(crate) fn awaits_kill(&self) -> bool {
-        matches!(&self.tasks[..], [task] if task.is_healthy() && task.is_kill_pending)
-    }
-
     /// Returns when it started to wait for an offer.
     pub(crate) fn pending_since(&self) -> Option<Time> {
         match self.wait {
@@ -321,14 +316,14 @@ impl Instance {
         }
     }
 
-    /// Keeps one of the selected tasks: the oldest of those that serve, or else the oldest. Duplicates result from
-    /// a task that returns, and from an update that supersedes another.
+    /// Keeps one of the selected tasks: the oldest of those that serve, or else of those without a pending kill.
+    /// Duplicates result from a task that returns, and from an update that supersedes another.
     pub(crate) fn stop_duplicates(&mut self, is_selected: impl Fn(&Task) -> bool, step: &mut Step) {
         let selected = || self.tasks.iter().filter(|task| !task.is_stopping() && is_selected(task));
         if selected().count() < 2 || selected().any(|task| task.unconfirmed_since.is_some()) {
             return;
         }
-        let kept = selected().find(|task| task.is_serving()).or(selected().next());
+        let kept = selected().min_by_key(|task| (!task.is_serving(), task.is_kill_pending()));
         let kept = kept.map(|task| task.id.clone());
         self.stop(|task| is_selected(task) && Some(&task.id) != kept.as_ref(), StopReason::Duplicate, step);
     }

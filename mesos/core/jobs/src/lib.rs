@@ -70,6 +70,7 @@ mod missing;
 mod moves;
 mod offers;
 mod peers;
+mod pending_kills;
 mod placement;
 mod precedence;
 mod purged;

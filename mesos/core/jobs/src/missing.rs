@@ -142,6 +142,8 @@ impl Job {
             instance.end_turn();
         }
         task.since = now;
+        // The master has forgotten the kills of the unreachable agent.
+        task.pending_kills.clear();
         instance.edit().tasks.insert(0, task);
         None
     }

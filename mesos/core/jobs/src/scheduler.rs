@@ -272,6 +272,7 @@ impl Scheduler {
         for job in self.state.jobs.values_mut() {
             for task in job.tasks_mut() {
                 task.unconfirmed_since = Some(now);
+                task.pending_kills.clear();
             }
             // The time without a master does not count as a wait for resources.
             for instance in job.instances.values_mut() {
@@ -309,6 +310,7 @@ impl Scheduler {
                 None => verdict = job.update(name.key, status, now),
                 Some(sidecar) => job.update_sidecar(name, sidecar, status, now),
             }
+            job.record_pending_kill(name, status, now);
             self.agenda.wake(name.job, job.due);
         }
         match verdict {

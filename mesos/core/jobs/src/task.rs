@@ -1,6 +1,6 @@
 //! A task of an instance.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::time::Duration;
 
@@ -114,9 +114,9 @@ pub(crate) struct Task {
     /// When the master was asked for its state, if there is no response yet.
     #[serde(skip)]
     pub(crate) unconfirmed_since: Option<Time>,
-    /// Whether the master has a request to kill it. It serves its clients until its agent gets that request.
+    /// Its own ID and those of its members, as far as the master has a request to kill them.
     #[serde(skip)]
-    pub(crate) is_kill_pending: bool,
+    pub(crate) pending_kills: BTreeSet<String>,
     /// Why its latest health check failed.
     #[serde(skip)]
     pub(crate) health_error: Option<String>,
@@ -194,7 +194,7 @@ impl Task {
     /// Returns whether the current master has confirmed that it is healthy, and is not about to kill it. Only such a
     /// task can justify stopping another.
     pub(crate) fn is_serving(&self) -> bool {
-        self.is_healthy() && self.unconfirmed_since.is_none() && !self.is_kill_pending
+        self.is_healthy() && self.unconfirmed_since.is_none() && !self.is_kill_pending()
     }
 
     pub(crate) fn has_served_for(&self, time: Duration, now: Time) -> bool {

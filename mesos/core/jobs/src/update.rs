@@ -2,7 +2,7 @@
 
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{TaskState, TaskStatus};
-use mesos_task_options::labels::{self, EXIT_CODE_LABEL, FAILED_MEMBER_LABEL, KILL_PENDING_LABEL};
+use mesos_task_options::labels::{self, EXIT_CODE_LABEL, FAILED_MEMBER_LABEL};
 use stout::{Backoff, Time};
 
 use crate::events::{EventKind, StoredEvent};
@@ -127,9 +127,7 @@ impl Job {
         match Presence::of(status) {
             Presence::Live => return self.update_live_task(key, position, status, now),
             Presence::Missing => {
-                let mut task = instance.edit().tasks.remove(position);
-                // The master forgets the kills of an unreachable agent.
-                task.is_kill_pending = false;
+                let task = instance.edit().tasks.remove(position);
                 self.lose_task(key, task, status, now);
             }
             Presence::Terminated => {
@@ -145,11 +143,6 @@ impl Job {
         let Some(instance) = self.instances.get_mut(&key) else { return Verdict::Unknown };
         let Some(task) = instance.tasks_mut().nth(position) else { return Verdict::Unknown };
         if task.unconfirmed_since.take().is_some() {
-            self.due = now;
-        }
-        let is_kill_pending = labels::has(status.labels.as_ref(), KILL_PENDING_LABEL);
-        if status.reason() == Reason::Reconciliation && task.is_kill_pending != is_kill_pending {
-            task.is_kill_pending = is_kill_pending;
             self.due = now;
         }
         if status.reason() == Reason::TaskHealthCheckStatusUpdated {

@@ -9,8 +9,8 @@ pub const OPTIONS_LABEL: &str = "mesos.ext.options";
 /// remembers the framework, so that a drain can ask it whether the move has finished.
 pub const STOPS_FIRST_LABEL: &str = "mesos.ext.stops_first";
 
-/// On a framework: the master adds this label to the reconciliation status of each task that is to be killed, and sends
-/// such a status as soon as an operator kills the task or drains its agent.
+/// On a framework: if a task is to be killed, the master adds this label to the statuses that reconcile it or report its
+/// return. It sends such a status as soon as an operator kills the task or drains its agent.
 pub const KILL_PENDING_LABEL: &str = "mesos.ext.kill_pending";
 
 /// On an executor or a command task: the agent adds this label to each status of a task whose image it has from a

@@ -135,8 +135,9 @@ impl Cluster {
             let Some(framework) = group.first().map(|task| task.framework_id()) else { continue };
             if let Some(message) = update_text.filter(|_| self.connected_framework(framework).is_some()) {
                 for task in group.iter().filter(|task| self.task(framework, task.id()).is_none()) {
-                    let update =
+                    let mut update =
                         status::with_details(task, task.state(), Reason::AgentReregistered, message, cx);
+                    self.state.label_pending_kill(task, &mut update.status);
                     self.forward(framework, update, None, cx);
                 }
             }

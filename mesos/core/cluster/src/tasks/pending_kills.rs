@@ -2,7 +2,7 @@
 //!
 //! An agent that hangs or is disconnected reports nothing, so the framework would go on counting on the task.
 
-use mesos_api::v1::{FrameworkId, TaskId};
+use mesos_api::v1::{FrameworkId, TaskId, TaskStatus};
 use mesos_task_options::labels::{self, KILL_PENDING_LABEL};
 
 use crate::cluster::Cluster;
@@ -13,14 +13,21 @@ use crate::tasks::task::Task;
 
 impl Snapshot {
     /// Returns whether a task is to be killed, and its framework has asked to know that.
-    pub(crate) fn reports_pending_kill(&self, task: &Task) -> bool {
+    fn reports_pending_kill(&self, task: &Task) -> bool {
         let framework = self.framework(task.framework_id());
         if !framework.is_some_and(|it| labels::has(it.info.labels.as_ref(), KILL_PENDING_LABEL)) {
             return false;
         }
-        let killed =
-            self.agent(task.agent_id()).and_then(|agent| agent.killed_tasks.get(task.framework_id()));
-        killed.is_some_and(|killed| killed.contains_key(task.id()))
+        let Some(agent) = self.agent(task.agent_id()) else { return false };
+        let killed = agent.killed_tasks.get(task.framework_id());
+        // The tasks of an agent that returns are reported before its drain resumes.
+        agent.draining().is_some() || killed.is_some_and(|killed| killed.contains_key(task.id()))
+    }
+
+    pub(crate) fn label_pending_kill(&self, task: &Task, status: &mut TaskStatus) {
+        if self.reports_pending_kill(task) {
+            labels::add(&mut status.labels, KILL_PENDING_LABEL, "");
+        }
     }
 }
 

@@ -8,7 +8,6 @@ use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::scheduler::call::reconcile;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, FrameworkId, TaskId, TaskInfo, TaskState};
-use mesos_task_options::labels::{self, KILL_PENDING_LABEL};
 use stout::Time;
 
 use crate::cluster::Cluster;
@@ -154,9 +153,7 @@ fn pending_update(framework: &Framework, task: &TaskInfo, cx: &Step<'_>) -> Stat
 
 pub(super) fn latest_update(snapshot: &Snapshot, task: &Task, cx: &Step<'_>) -> StatusUpdate {
     let mut update = with_details(task, task.reported_state(), Reason::Reconciliation, LATEST, cx);
-    if snapshot.reports_pending_kill(task) {
-        labels::add(&mut update.status.labels, KILL_PENDING_LABEL, "");
-    }
+    snapshot.label_pending_kill(task, &mut update.status);
     update
 }
 

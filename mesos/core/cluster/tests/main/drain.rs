@@ -274,3 +274,25 @@ fn only_a_framework_that_asks_for_it_learns_of_a_pending_kill() {
         assert_eq!(Vec::from_iter(pending), expected, "{label}");
     }
 }
+
+#[test]
+fn first_status_of_a_task_that_returns_to_a_drain_reports_its_pending_kill() {
+    for is_reactivated in [false, true] {
+        let mut world = World::new();
+        let (agent, link) = world.agent("cpus:4;mem:1024");
+        let mut info = partition_aware();
+        labels::add(&mut info.labels, KILL_PENDING_LABEL, "");
+        let (id, connection) = world.framework(info);
+        world.launch(connection, &id, &["t"]);
+        let message = world.reregistration_of(&agent);
+        world.input(Input::PingsTimedOut(agent.clone()));
+        done(&mut world, drain(&agent, DrainConfig::default()));
+        if is_reactivated {
+            done(&mut world, OperatorAction::ReactivateAgent(agent.clone()));
+        }
+        world.reregister(peer(link), message);
+        let statuses = world.statuses(connection);
+        let returned = statuses.iter().find(|status| status.reason() == Reason::AgentReregistered).unwrap();
+        assert_eq!(labels::has(returned.labels.as_ref(), KILL_PENDING_LABEL), !is_reactivated);
+    }
+}

@@ -293,7 +293,7 @@ fn describe_phase(task: &Task, standing: Standing) -> (InstanceState, Reason) {
             (InstanceState::Starting, Reason::normal("the health check has not passed yet"))
         }
         Phase::Starting => (InstanceState::Starting, Reason::None),
-        Phase::Healthy if task.is_kill_pending => {
+        Phase::Healthy if task.is_kill_pending() => {
             (InstanceState::Stopping, Reason::normal("the master is waiting for its agent to kill it"))
         }
         Phase::Healthy if task.unconfirmed_since.is_some() => {

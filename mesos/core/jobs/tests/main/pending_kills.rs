@@ -78,3 +78,27 @@ fn drain_does_not_count_on_a_moving_task_that_stops_first() {
         assert_eq!((may_drain(&harness, "a"), may_drain(&harness, "b")), (true, !stops_first));
     }
 }
+
+#[test]
+fn task_that_returns_to_be_killed_does_not_count() {
+    let mut harness = pair("parallel = 1");
+    harness.cluster.kill_without_effect("b");
+    harness.set("b", Condition::Unreachable).run(5);
+    harness.set("b", Condition::Deactivated).run(5);
+    assert_eq!(harness.cluster.tasks_on("b").len(), 1);
+    assert!(!may_drain(&harness, "a"));
+}
+
+#[test]
+fn task_that_returns_to_be_killed_does_not_displace_its_starting_replacement() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness
+        .set("b", Condition::Deactivated)
+        .apply("command = 'hang'; restart.unreachable_delay = '1s'")
+        .run(5);
+    harness.cluster.kill_without_effect("a");
+    harness.set("a", Condition::Unreachable).set("b", Condition::Normal).run(15);
+    let replacement = harness.cluster.tasks_on("b");
+    harness.set("a", Condition::Deactivated).run(15);
+    assert_eq!((harness.tasks(), harness.launches().len()), (replacement, 2));
+}

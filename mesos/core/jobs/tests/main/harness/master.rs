@@ -195,7 +195,8 @@ impl Model {
             if condition == Condition::Unreachable {
                 self.send_status(&id, agent, TaskState::TaskUnreachable, None);
             } else if has_returned {
-                self.send_status(&id, agent, self.tasks[&id].state(), None);
+                let reason = self.tasks[&id].is_kill_pending.then_some(Reason::AgentReregistered);
+                self.send_status(&id, agent, self.tasks[&id].state(), reason);
             }
         }
     }
@@ -278,7 +279,8 @@ impl Model {
             let is_from_agent = self.condition(agent) == Condition::Denying;
             status.set_source(if is_from_agent { Source::Agent } else { Source::Master });
         }
-        if reason == Some(Reason::Reconciliation) && self.tasks.get(task).is_some_and(|it| it.is_kill_pending)
+        if matches!(reason, Some(Reason::Reconciliation | Reason::AgentReregistered))
+            && self.tasks.get(task).is_some_and(|it| it.is_kill_pending)
         {
             labels::add(&mut status.labels, labels::KILL_PENDING_LABEL, "");
         }
