@@ -2,8 +2,8 @@
 //!
 //! Such a task still serves its clients, so it stays in discovery. It does not justify stopping another.
 
-use mesos_api::v1::TaskStatus;
 use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{TaskState, TaskStatus};
 use mesos_task_options::labels::{self, KILL_PENDING_LABEL};
 use stout::Time;
 
@@ -26,13 +26,18 @@ impl Instance {
 }
 
 impl Job {
+    /// Returns how many of the [`healthy`](Self::healthy) instances are about to be killed.
+    pub(crate) fn awaiting_kill(&self) -> usize {
+        self.instances.values().filter(|instance| instance.awaits_kill() && !instance.is_on_hold).count()
+    }
+
     pub(crate) fn record_pending_kill(&mut self, name: TaskName<'_>, status: &TaskStatus, now: Time) {
         let is_pending = match (Presence::of(status), status.reason()) {
             (Presence::Live, Reason::Reconciliation | Reason::AgentReregistered) => {
                 labels::has(status.labels.as_ref(), KILL_PENDING_LABEL)
             }
-            // An init step can finish before its kill arrives.
-            (Presence::Terminated, _) if name.member.is_some() => false,
+            // An init step can finish before its kill arrives. After any other end of a member, the main task follows.
+            (Presence::Terminated, _) if status.state() == TaskState::TaskFinished => false,
             _ => return,
         };
         let Some(instance) = self.instances.get_mut(&name.key) else { return };

@@ -1,6 +1,10 @@
 //! Tasks that still serve, but are about to stop.
 
-use mesos_jobs::Change;
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, Event};
+use mesos_task_options::labels::{self, KILL_PENDING_LABEL};
 
 use crate::harness::{Condition, Harness};
 
@@ -29,6 +33,7 @@ fn task_stays_in_discovery_but_does_not_count_until_the_master_loses_the_kill() 
     harness.cluster.kill_without_effect("b");
     harness.run(1);
     assert!(!may_drain(&harness, "a"));
+    assert_eq!((harness.state(), harness.summary().healthy), (JobState::Degraded, 1));
     assert_eq!(harness.scheduler.endpoints(None, None, &|_| true).unwrap().len(), 2);
     harness.fail_over(1).run(5);
     assert!(!may_drain(&harness, "a"));
@@ -101,4 +106,24 @@ fn task_that_returns_to_be_killed_does_not_displace_its_starting_replacement() {
     let replacement = harness.cluster.tasks_on("b");
     harness.set("a", Condition::Deactivated).run(15);
     assert_eq!((harness.tasks(), harness.launches().len()), (replacement, 2));
+}
+
+#[test]
+fn kill_of_a_member_stays_pending_unless_the_member_finishes() {
+    for end in [TaskState::TaskKilled, TaskState::TaskFailed, TaskState::TaskFinished] {
+        let mut harness = pair("parallel = 1");
+        let member = format!("{}.member", harness.cluster.tasks_on("b")[0]);
+        let status = |state: TaskState| {
+            Box::new(TaskStatus {
+                task_id: member.as_str().into(),
+                state: state.into(),
+                ..TaskStatus::default()
+            })
+        };
+        let mut pending = status(TaskState::TaskRunning);
+        pending.set_reason(Reason::Reconciliation);
+        labels::add(&mut pending.labels, KILL_PENDING_LABEL, "");
+        harness.send(Event::Update(pending)).send(Event::Update(status(end))).run(1);
+        assert_eq!(may_drain(&harness, "a"), end == TaskState::TaskFinished, "{end:?}");
+    }
 }
