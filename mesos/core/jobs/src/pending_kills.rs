@@ -16,6 +16,10 @@ impl Task {
     pub(crate) fn is_kill_pending(&self) -> bool {
         !self.pending_kills.is_empty()
     }
+
+    pub(crate) fn stays_healthy(&self) -> bool {
+        self.is_healthy() && !self.is_kill_pending()
+    }
 }
 
 impl Instance {
@@ -26,11 +30,6 @@ impl Instance {
 }
 
 impl Job {
-    /// Returns how many of the [`healthy`](Self::healthy) instances are about to be killed.
-    pub(crate) fn awaiting_kill(&self) -> usize {
-        self.instances.values().filter(|instance| instance.awaits_kill() && !instance.is_on_hold).count()
-    }
-
     pub(crate) fn record_pending_kill(&mut self, name: TaskName<'_>, status: &TaskStatus, now: Time) {
         let is_pending = match (Presence::of(status), status.reason()) {
             (Presence::Live, Reason::Reconciliation | Reason::AgentReregistered) => {

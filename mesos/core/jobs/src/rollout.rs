@@ -265,7 +265,7 @@ impl Job {
     pub(crate) fn first_unready_instance(&self) -> Option<String> {
         let revision = self.header.current.revision;
         let is_ready = |task: &Task| {
-            task.is_healthy() && task.is_current(revision) && task.problem().is_none() && !task.awaits_edit
+            task.stays_healthy() && task.is_current(revision) && task.problem().is_none() && !task.awaits_edit
         };
         let (key, instance) = self.updated().find(|(_, instance)| !instance.tasks.iter().any(is_ready))?;
         if let Some(problem) = instance.running_tasks().find_map(Task::problem) {

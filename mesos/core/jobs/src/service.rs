@@ -203,9 +203,10 @@ impl Job {
         (longest + longest / 2).min(RECOVERY_TIME)
     }
 
-    /// Returns the number of instances with a healthy task.
+    /// Returns the number of instances with a healthy task that is not about to be killed.
     pub(crate) fn healthy(&self) -> usize {
-        self.instances.values().filter(|instance| instance.is_healthy() && !instance.is_on_hold).count()
+        let stays_healthy = |it: &Instance| it.tasks.iter().any(|task| task.stays_healthy());
+        self.instances.values().filter(|instance| stays_healthy(instance) && !instance.is_on_hold).count()
     }
 
     /// Returns whether a service lacks healthy instances, or has one that keeps crashing or cannot be updated.

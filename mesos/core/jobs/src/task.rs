@@ -194,7 +194,7 @@ impl Task {
     /// Returns whether the current master has confirmed that it is healthy, and is not about to kill it. Only such a
     /// task can justify stopping another.
     pub(crate) fn is_serving(&self) -> bool {
-        self.is_healthy() && self.unconfirmed_since.is_none() && !self.is_kill_pending()
+        self.stays_healthy() && self.unconfirmed_since.is_none()
     }
 
     pub(crate) fn has_served_for(&self, time: Duration, now: Time) -> bool {

@@ -152,7 +152,7 @@ impl Scheduler {
             state: if is_unobserved && !has_ended { JobState::Unknown } else { job.state() },
             version: header.current.number,
             count: job.count(),
-            healthy: job.healthy() - job.awaiting_kill(),
+            healthy: job.healthy(),
             done: job.done().min(job.count() as usize),
             rollout: header.rollout.clone(),
             next_run: job.next_run(),
@@ -183,7 +183,6 @@ impl Job {
             (_, RolloutState::InProgress) => JobState::Deploying,
             (_, RolloutState::RollingBack) => JobState::RollingBack,
             _ if self.is_degraded()
-                || self.awaiting_kill() > 0
                 || !self.rivals.is_empty()
                 || self.instances_with_duplicates().next().is_some() =>
             {

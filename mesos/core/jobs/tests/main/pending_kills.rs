@@ -127,3 +127,37 @@ fn kill_of_a_member_stays_pending_unless_the_member_finishes() {
         assert_eq!(may_drain(&harness, "a"), end == TaskState::TaskFinished, "{end:?}");
     }
 }
+
+#[test]
+fn unchanged_file_waits_for_the_replacement() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("command = 'a'").run(60);
+    harness.cluster.kill_without_effect("a");
+    harness.run(1);
+    harness.apply("command = 'a'").run(30);
+    assert_eq!(harness.state(), JobState::Deploying);
+    let task = harness.tasks().remove(0);
+    harness.end_task(&task, TaskState::TaskKilled).run(60);
+    assert_eq!(harness.state(), JobState::Running);
+}
+
+#[test]
+fn old_task_does_not_count_as_healthy_beside_its_starting_successor() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("command = 'a'").run(60);
+    harness.apply("command = 'hang'").run(5);
+    harness.cluster.kill_without_effect("a");
+    harness.run(1);
+    assert_eq!((harness.tasks().len(), harness.summary().healthy), (2, 0));
+}
+
+#[test]
+fn rollout_times_out_if_the_kill_never_arrives() {
+    let service = "command = 'a'; update.timeout = '1m'";
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(service).run(60);
+    harness.cluster.kill_without_effect("a");
+    harness.run(1);
+    harness.apply(service).run(120);
+    assert!(harness.error().contains("instance 0 is not healthy"), "{}", harness.error());
+}
