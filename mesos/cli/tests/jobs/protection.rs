@@ -120,3 +120,24 @@ fn drain_that_marks_an_agent_gone_warns_about_the_volumes_of_idle_jobs() {
     assert!(warnings(" --gone").contains("has persistent volumes: 1"));
     assert!(!warnings("").contains("persistent volumes"));
 }
+
+#[test]
+fn apply_does_not_report_a_lost_canary_as_healthy() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    for version in ["env.V = '1'", "env.V = '2'"] {
+        write(&shell, "web", &[SERVICE, "update.canaries = 1", "update.promote = 'manual'", version]);
+        shell.output("job apply web.toml");
+    }
+    let agent = running(&shell, "web", "agent_id").remove(0);
+    shell.output(&format!("maintenance deactivate {agent}"));
+    shell.output(&format!("tasks kill {}", running(&shell, "web", "task_id")[1]));
+    until("the loss", || (running(&shell, "web", "task_id").len() == 1).then_some(()));
+
+    let mut apply = Daemon::spawn(shell.scratch, "apply", shell.command("job apply web.toml"));
+    until("the wait", || apply.log().contains("instance 0: ").then_some(()));
+    assert!(apply.is_running(), "{}", apply.log());
+    shell.output(&format!("maintenance reactivate {agent}"));
+    assert!(apply.wait().success(), "{}", apply.log());
+    shell.output("job promote web");
+}

@@ -59,7 +59,7 @@ pub struct Summary {
 pub enum JobState {
     /// A service's rollout is in progress.
     Deploying,
-    /// Its canaries are healthy, and the rollout continues once they are promoted.
+    /// Its canaries have passed, and the rollout continues once they are promoted. One may have failed since.
     AwaitingPromotion,
     /// All instances of a service are healthy, or a run is active.
     Running,

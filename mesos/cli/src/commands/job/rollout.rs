@@ -168,6 +168,9 @@ impl Submission<'_> {
                 !self.scales || healthy >= count as usize,
                 "only {healthy} of {count} instances are healthy; see 'mesos job status {job}'"
             );
+            if let Some(index) = unhealthy_canary(status) {
+                bail!("the canary of instance {index} is not healthy; see 'mesos job status {job}'");
+            }
             note(&format!(
                 "the canaries are healthy; run 'mesos job promote {job}' or 'mesos job rollback {job}'"
             ));
@@ -266,11 +269,21 @@ impl Submission<'_> {
     }
 }
 
-/// Returns whether the canaries are healthy, and after scaling, whether the other instances are too or have had their time.
+/// Returns whether the canaries, and after scaling the other instances, are healthy or have had their time.
 fn awaits_only_promotion(status: &Status, scales: bool, waited: Duration) -> bool {
-    let is_complete = !scales || status.summary.healthy >= status.summary.count as usize;
+    let is_scaled = !scales || status.summary.healthy >= status.summary.count as usize;
+    let is_complete = || is_scaled && unhealthy_canary(status).is_none();
     status.summary.state == JobState::AwaitingPromotion
-        && (is_complete || waited >= status.spec.update.timeout.0)
+        && (is_complete() || waited >= status.spec.update.timeout.0)
+}
+
+/// Returns the index of the first canary that is not healthy. A job goes on awaiting promotion when it loses one.
+fn unhealthy_canary(status: &Status) -> Option<u32> {
+    let is_healthy = |row: &&InstanceStatus| {
+        row.version == status.summary.version && row.state == InstanceState::Running && row.problem.is_none()
+    };
+    let mut canaries = 0..status.spec.update.canaries.min(status.summary.count);
+    canaries.find(|index| !status.instances.iter().filter(is_healthy).any(|row| row.index == *index))
 }
 
 /// Returns why a job that should be running may not be, although its rollout has succeeded.
