@@ -135,7 +135,7 @@ fn apply_does_not_report_a_lost_canary_as_healthy() {
     until("the loss", || (running(&shell, "web", "task_id").len() == 1).then_some(()));
 
     let mut apply = Daemon::spawn(shell.scratch, "apply", shell.command("job apply web.toml"));
-    until("the wait", || apply.log().contains("instance 0: ").then_some(()));
+    until("the wait", || apply.log().contains("  instance 0").then_some(()));
     assert!(apply.is_running(), "{}", apply.log());
     shell.output(&format!("maintenance reactivate {agent}"));
     assert!(apply.wait().success(), "{}", apply.log());

@@ -12,6 +12,7 @@ use crate::job::Job;
 use crate::rollout::{Progress, RolloutState};
 use crate::spec::Promotion;
 use crate::step::Step;
+use crate::task::Task;
 
 /// How far the canaries are. The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,6 +71,22 @@ impl Job {
             step.log(format!("the canaries of job '{name}' await promotion"));
             self.header.edit().canaries = Some(Canaries::AwaitingPromotion);
         }
+    }
+
+    /// Returns why the canaries would not pass now. They go on awaiting promotion after one has ended.
+    pub(crate) fn canary_problem(&self, now: Time) -> Option<String> {
+        if let Some(problem) = self.first_unready_instance() {
+            return Some(problem);
+        }
+        let time = self.spec().observation_time();
+        let has_passed =
+            |task: &Task| task.is_current(self.header.current.revision) && task.has_served_for(time, now);
+        let (key, _) = self.updated().find(|(_, instance)| !instance.tasks.iter().any(has_passed))?;
+        Some(format!(
+            "instance {} is not known to have been healthy for {}",
+            key.index,
+            stout::duration::format(time)
+        ))
     }
 
     pub(crate) fn check_promotion(&self) -> Result<(), Error> {

@@ -220,6 +220,9 @@ pub struct Status {
     /// The wait for absent agents, if it keeps this job from stopping tasks and from starting those with volumes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting: Option<AgentWait>,
+    /// Why the canaries that await promotion would not pass now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub canary_problem: Option<String>,
     /// The recent runs, oldest first.
     pub runs: Vec<Run>,
     /// One row for each task, and for each instance that waits for one or has ended.

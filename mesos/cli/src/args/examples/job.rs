@@ -50,7 +50,7 @@ pub(crate) const APPLY: &str = "Examples:
   mesos job apply web.json --detach
   mesos job apply db.toml jobs
 
-Exit status: 0 if the rollout or batch job succeeded, or the canaries await promotion. Otherwise 1. Ctrl-C does not cancel it.";
+Exit status: 0 if the rollout or batch job succeeded, or healthy canaries await promotion. Otherwise 1. Ctrl-C does not cancel it.";
 
 pub(crate) const LIST: &str = "Examples:
   mesos job list

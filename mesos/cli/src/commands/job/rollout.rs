@@ -168,8 +168,8 @@ impl Submission<'_> {
                 !self.scales || healthy >= count as usize,
                 "only {healthy} of {count} instances are healthy; see 'mesos job status {job}'"
             );
-            if let Some(index) = unhealthy_canary(status) {
-                bail!("the canary of instance {index} is not healthy; see 'mesos job status {job}'");
+            if let Some(problem) = &status.canary_problem {
+                bail!("the canaries are not ready: {}", plain(problem));
             }
             note(&format!(
                 "the canaries are healthy; run 'mesos job promote {job}' or 'mesos job rollback {job}'"
@@ -272,18 +272,9 @@ impl Submission<'_> {
 /// Returns whether the canaries, and after scaling the other instances, are healthy or have had their time.
 fn awaits_only_promotion(status: &Status, scales: bool, waited: Duration) -> bool {
     let is_scaled = !scales || status.summary.healthy >= status.summary.count as usize;
-    let is_complete = || is_scaled && unhealthy_canary(status).is_none();
-    status.summary.state == JobState::AwaitingPromotion
-        && (is_complete() || waited >= status.spec.update.timeout.0)
-}
-
-/// Returns the index of the first canary that is not healthy. A job goes on awaiting promotion when it loses one.
-fn unhealthy_canary(status: &Status) -> Option<u32> {
-    let is_healthy = |row: &&InstanceStatus| {
-        row.version == status.summary.version && row.state == InstanceState::Running && row.problem.is_none()
-    };
-    let mut canaries = 0..status.spec.update.canaries.min(status.summary.count);
-    canaries.find(|index| !status.instances.iter().filter(is_healthy).any(|row| row.index == *index))
+    let is_complete = is_scaled && status.canary_problem.is_none();
+    let limit = status.spec.update.timeout.0.saturating_add(status.spec.observation_time());
+    status.summary.state == JobState::AwaitingPromotion && (is_complete || waited >= limit)
 }
 
 /// Returns why a job that should be running may not be, although its rollout has succeeded.
@@ -302,5 +293,6 @@ fn progress(status: &Status) -> Vec<String> {
     });
     let warning = status.warning.as_ref().map(|warning| plain(&format!("  {warning}")));
     let wait = status.waiting.as_ref().map(|wait| plain(&format!("  {wait}")));
-    [headline(status)].into_iter().chain(problem.or(warning).or(wait)).collect()
+    let canary = status.canary_problem.as_ref().map(|problem| plain(&format!("  {problem}")));
+    [headline(status)].into_iter().chain(problem.or(warning).or(wait).or(canary)).collect()
 }

@@ -21,6 +21,14 @@ use crate::turns::{Fallback, PLACEMENT_TIME};
 const OBSERVATION_FACTOR: u32 = 4;
 const OBSERVATION_MAX: Duration = Duration::from_secs(10);
 
+impl Spec {
+    /// Returns how long the tasks of a new version must be healthy for it to succeed.
+    pub fn observation_time(&self) -> Duration {
+        let healthy_for = self.update.healthy_for.0;
+        (healthy_for * OBSERVATION_FACTOR).min(OBSERVATION_MAX).max(healthy_for)
+    }
+}
+
 /// How far an instance is from running its version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
@@ -115,7 +123,7 @@ impl Pass {
     fn new(job: &Job, version: &Version, step: &Step) -> Self {
         let healthy_for = job.spec().update.healthy_for.0;
         let is_stable = job.header.is_revision_stable();
-        let extended = (healthy_for * OBSERVATION_FACTOR).min(OBSERVATION_MAX).max(healthy_for);
+        let extended = job.spec().observation_time();
         Self {
             spec: Arc::clone(job.spec()),
             version: version.clone(),

@@ -35,6 +35,12 @@ impl Scheduler {
         let mut versions: Vec<_> = job.header.versions().map(|version| version.number).collect();
         versions.sort_unstable();
         let digests = job.header.digests.get(&job.header.current.revision).into_iter().flatten();
+        let warning = self.problem(&job.spec().role);
+        let canary_problem = if job.header.awaits_promotion() {
+            warning.clone().or_else(|| job.canary_problem(now))
+        } else {
+            None
+        };
         Ok(Status {
             summary: self.summary(job),
             spec: job.spec().redacted(),
@@ -42,7 +48,8 @@ impl Scheduler {
             versions,
             used_by: self.users_of(name, visible).map(|user| user.name.clone()).collect(),
             digests: digests.filter_map(|(image, digest)| Some((image.clone(), digest.clone()?))).collect(),
-            warning: self.problem(&job.spec().role),
+            warning,
+            canary_problem,
             waiting: self.agent_wait().filter(|_| self.hold().applies_to(job)),
             framework_id: self.state.identity.framework_id.clone(),
             master: self.master.clone(),

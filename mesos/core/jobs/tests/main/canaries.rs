@@ -4,7 +4,7 @@ use mesos_api::v1::TaskState;
 use mesos_jobs::view::JobState;
 use mesos_jobs::{Change, RolloutState, Volumes};
 
-use crate::harness::Harness;
+use crate::harness::{Condition, Harness};
 
 fn updated_to(command: &str, more: &str) -> Harness {
     let lines = |command: &str| format!("command = '{command}'; count = 3; update.canaries = 1{more}");
@@ -55,4 +55,29 @@ fn unhealthy_canary_cannot_be_promoted_and_a_rollback_removes_it() {
     harness.change(Change::Rollback { version: None, volumes: Volumes::MustStay }).run(20);
     assert_eq!(harness.state(), JobState::Running);
     assert_eq!(harness.tasks(), ["job.0.1", "job.1.2", "job.2.3"]);
+}
+
+#[test]
+fn canaries_that_await_promotion_must_pass_again_after_a_fault() {
+    let mut harness = Harness::new(&["a"]);
+    for command in ["a", "b"] {
+        let update = "update = { canaries = 1, promote = 'manual', healthy_for = '20s' }";
+        harness.apply(&format!("command = '{command}'; {update}")).run(60);
+    }
+    let passes = |harness: &Harness| harness.status().canary_problem.is_none();
+    assert!(passes(&harness));
+    let canary = harness.tasks().remove(1);
+    harness.end_task(&canary, TaskState::TaskKilled).run(10);
+    assert_eq!((harness.tasks().len(), passes(&harness)), (2, false));
+    harness.run(30);
+    assert!(passes(&harness));
+
+    harness.set("a", Condition::Absent).cluster.fail_over();
+    for is_down in [true, false] {
+        harness.cluster.is_down = is_down;
+        harness.run(10);
+        assert!(!passes(&harness), "{is_down}");
+    }
+    harness.set("a", Condition::Normal).run(60);
+    assert_eq!((harness.state(), passes(&harness)), (JobState::AwaitingPromotion, true));
 }
