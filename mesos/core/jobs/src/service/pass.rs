@@ -216,9 +216,7 @@ impl Pass {
     /// Returns whether an outdated task is not to be replaced for now.
     fn may_stay(&self, task: &Task) -> bool {
         let is_spared = if self.is_baseline {
-            self.works(task)
-                && !self.unpromoted.contains(&task.revision)
-                && task.revision != self.version.revision
+            self.works(task) && !self.unpromoted.contains(&task.revision)
         } else {
             self.is_halted
         };

@@ -89,6 +89,22 @@ fn task_with_an_outdated_file_is_replaced_without_a_gap() {
 }
 
 #[test]
+fn outdated_file_replaces_no_stable_task_while_canaries_await_promotion() {
+    let mut harness = large_cluster();
+    let lines = format!("{}; count = 2; update.canaries = 1", user_of("db", "restart"));
+    harness.apply_named("db", BACKEND).apply(&lines).run(30);
+    harness.apply(&format!("{lines}; env.V = '2'")).run(30);
+    let tasks = harness.tasks();
+    harness.cluster.messages.retain(|(executor, _)| executor.starts_with("job.1."));
+    confirm(&mut harness, true);
+    harness.run(100);
+    assert_eq!(harness.tasks(), tasks);
+    assert!(harness.reason().contains("its files have changed"), "{}", harness.reason());
+    harness.change(Change::Promote {}).run(60);
+    assert_eq!(harness.summary().done, 2);
+}
+
+#[test]
 fn unknown_endpoints_and_restart_cycles_are_refused() {
     let mut harness = large_cluster();
     harness.apply_named("db", BACKEND).apply(&user_of("db", "restart"));
