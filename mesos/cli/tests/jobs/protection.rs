@@ -137,6 +137,7 @@ fn apply_does_not_report_a_lost_canary_as_healthy() {
     let mut apply = Daemon::spawn(shell.scratch, "apply", shell.command("job apply web.toml"));
     until("the wait", || apply.log().contains("  instance 0").then_some(()));
     assert!(apply.is_running(), "{}", apply.log());
+    assert!(shell.output("job status web").contains("warning: instance 0 is not healthy"));
     shell.output(&format!("maintenance reactivate {agent}"));
     assert!(apply.wait().success(), "{}", apply.log());
     shell.output("job promote web");

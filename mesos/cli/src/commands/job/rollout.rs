@@ -163,14 +163,14 @@ impl Submission<'_> {
         let job = self.job;
         let rollout = &status.summary.rollout;
         let Summary { healthy, count, .. } = status.summary;
+        if let Some(problem) = &status.canary_problem {
+            bail!("the canaries are not ready: {}", plain(problem));
+        }
         if status.summary.state == JobState::AwaitingPromotion {
             ensure!(
                 !self.scales || healthy >= count as usize,
                 "only {healthy} of {count} instances are healthy; see 'mesos job status {job}'"
             );
-            if let Some(problem) = &status.canary_problem {
-                bail!("the canaries are not ready: {}", plain(problem));
-            }
             note(&format!(
                 "the canaries are healthy; run 'mesos job promote {job}' or 'mesos job rollback {job}'"
             ));
@@ -274,7 +274,9 @@ fn awaits_only_promotion(status: &Status, scales: bool, waited: Duration) -> boo
     let is_scaled = !scales || status.summary.healthy >= status.summary.count as usize;
     let is_complete = is_scaled && status.canary_problem.is_none();
     let limit = status.spec.update.timeout.0.saturating_add(status.spec.observation_time());
-    status.summary.state == JobState::AwaitingPromotion && (is_complete || waited >= limit)
+    // Without a master, the state becomes unknown.
+    let is_waiting = status.summary.state == JobState::AwaitingPromotion || status.canary_problem.is_some();
+    is_waiting && (is_complete || waited >= limit)
 }
 
 /// Returns why a job that should be running may not be, although its rollout has succeeded.

@@ -97,7 +97,7 @@ pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
     if let Some(time) = status.summary.last_success {
         lines.push(format!("last success: {}", format_time(time, &status.spec)));
     }
-    if let Some(warning) = &status.warning {
+    if let Some(warning) = status.warning.as_ref().or(status.canary_problem.as_ref()) {
         lines.push(format!("warning: {}", plain(warning)));
     }
     lines.extend(status.waiting.iter().map(|wait| plain(&format!("warning: {wait}"))));
