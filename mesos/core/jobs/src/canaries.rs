@@ -1,6 +1,7 @@
 //! Canaries: the first few instances try a new version, each beside its old task, and the others wait for promotion.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use stout::Time;
@@ -8,11 +9,15 @@ use stout::Time;
 use crate::error::{Error, require};
 use crate::header::{Header, Version};
 use crate::instance::Key;
+use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::rollout::{Progress, RolloutState};
 use crate::spec::Promotion;
 use crate::step::Step;
 use crate::task::Task;
+
+/// How often the agents are read while there are canaries. The master does not announce a disconnection.
+pub(crate) const AGENTS_POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How far the canaries are. The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,8 +79,10 @@ impl Job {
     }
 
     /// Returns why the canaries would not pass now. They go on awaiting promotion after one has ended.
-    pub(crate) fn canary_problem(&self, now: Time) -> Option<String> {
-        if let Some(problem) = self.first_unready_instance() {
+    pub(crate) fn canary_problem(&self, inventory: &Inventory, now: Time) -> Option<String> {
+        if let Some(problem) =
+            self.first_unready_instance().or_else(|| self.first_disconnected_canary(inventory))
+        {
             return Some(problem);
         }
         let time = self.spec().observation_time();
@@ -87,6 +94,14 @@ impl Job {
             key.index,
             stout::duration::format(time)
         ))
+    }
+
+    fn first_disconnected_canary(&self, inventory: &Inventory) -> Option<String> {
+        self.updated().find_map(|(key, instance)| {
+            let canary = instance.tasks.iter().find(|task| task.is_current(self.header.current.revision))?;
+            let agent = inventory.agent(&canary.agent).filter(|agent| agent.is_disconnected)?;
+            Some(format!("instance {} is on agent {}, which is disconnected", key.index, agent.hostname))
+        })
     }
 
     pub(crate) fn check_promotion(&self) -> Result<(), Error> {

@@ -472,7 +472,9 @@ impl Scheduler {
     /// [`has_agents_since`](Self::has_agents_since) before the change.
     pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
         let job = self.state.jobs.get(name);
+        let has_canaries = job.is_some_and(|job| job.header.canaries.is_some());
         let is_needed = match change {
+            Change::Apply { .. } | Change::Scale { .. } if has_canaries => true,
             Change::Apply { spec, .. } => {
                 job.is_some_and(|job| job.header.is_purged || !spec.required_features().is_empty())
                     || self.may_exceed_share(spec)

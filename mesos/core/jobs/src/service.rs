@@ -7,6 +7,7 @@ mod pass;
 
 use std::time::Duration;
 
+use crate::canaries;
 use crate::events::StopReason;
 use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
@@ -67,6 +68,7 @@ impl Job {
         self.finish_moves(step);
         self.forget_old_failures(&passes, step);
         if self.header.canaries.is_some() && self.count() > 0 {
+            inventory.poll(canaries::AGENTS_POLL_INTERVAL, step);
             if self.updated().all(|(_, it)| pass.has_current_task_that_served(it, pass.observation)) {
                 self.accept_canaries(step);
             }

@@ -37,7 +37,7 @@ impl Scheduler {
         let digests = job.header.digests.get(&job.header.current.revision).into_iter().flatten();
         let warning = self.problem(&job.spec().role);
         let canary_problem = if job.header.awaits_promotion() {
-            warning.clone().or_else(|| job.canary_problem(now))
+            warning.clone().or_else(|| job.canary_problem(&self.inventory, now))
         } else {
             None
         };

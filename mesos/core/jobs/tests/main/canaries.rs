@@ -81,3 +81,13 @@ fn canaries_that_await_promotion_must_pass_again_after_a_fault() {
     harness.set("a", Condition::Normal).run(60);
     assert_eq!((harness.state(), passes(&harness)), (JobState::AwaitingPromotion, true));
 }
+
+#[test]
+fn canary_does_not_pass_while_its_agent_is_disconnected() {
+    let mut harness = updated_to("two", "");
+    let tasks = harness.tasks();
+    harness.set("a", Condition::Disconnected).set("b", Condition::Disconnected).run(6);
+    assert!(harness.status().canary_problem.unwrap().ends_with("which is disconnected"));
+    harness.set("a", Condition::Normal).set("b", Condition::Normal).run(6);
+    assert_eq!((harness.status().canary_problem, harness.tasks()), (None, tasks));
+}
