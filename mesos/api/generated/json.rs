@@ -14108,6 +14108,7 @@ impl WriteJson for crate::ext::v1::AgentDirectory {
         writer.list("\"agents\":", &self.agents);
         writer.optional("\"may_be_incomplete\":", &self.may_be_incomplete);
         writer.optional("\"quota_usage\":", &self.quota_usage);
+        writer.optional("\"drain_locked\":", &self.drain_locked);
         writer.close();
     }
 }
@@ -14117,6 +14118,7 @@ impl ReadJson for crate::ext::v1::AgentDirectory {
             "agents" => reader.list(&mut self.agents),
             "may_be_incomplete" => reader.optional(&mut self.may_be_incomplete),
             "quota_usage" => reader.optional(&mut self.quota_usage),
+            "drain_locked" => reader.optional(&mut self.drain_locked),
             _ => reader.skip(),
         })?;
         Ok(())

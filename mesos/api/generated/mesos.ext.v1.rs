@@ -94,6 +94,9 @@ pub struct AgentDirectory {
     /// Set if any quota exists.
     #[prost(message, optional, tag = "3")]
     pub quota_usage: ::core::option::Option<QuotaUsage>,
+    /// Whether a client holds the drain lock, and may be counting on the tasks that it has just found healthy.
+    #[prost(bool, optional, tag = "4")]
+    pub drain_locked: ::core::option::Option<bool>,
 }
 /// Nested message and enum types in `AgentDirectory`.
 pub mod agent_directory {

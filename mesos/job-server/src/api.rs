@@ -264,6 +264,7 @@ impl Api {
                 "agents: expected the IDs of agents, separated by commas",
             ));
         }
+        self.server.read_agents_for_drain(agents.clone()).await;
         let verdict = self
             .read(&request, VIEW, move |jobs, visible, now| Ok(jobs.drain_verdict(&agents, visible, now)));
         respond(&request, verdict.await?)

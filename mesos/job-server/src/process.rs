@@ -10,6 +10,7 @@ use libprocess::{Context, Future, Process, Promise};
 use mesos_coordination::MasterContender;
 use mesos_jobs::view::AgentWait;
 use mesos_jobs::{Change, Discovery, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler};
+use stout::Time;
 use tracing::{error, info, warn};
 
 use crate::feed::Publisher;
@@ -30,9 +31,6 @@ const TICK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The longest time for which an agent waits for a change of the DNS records.
 const FEED_WAIT_MAX: Duration = Duration::from_secs(20);
-
-/// The longest time for which a request waits for a new list of agents.
-const AGENTS_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(crate) struct ServerProcess {
     parts: Parts,
@@ -144,22 +142,23 @@ impl ServerProcess {
         Ok((rollout, self.next_write(cx)))
     }
 
-    /// Returns a future that ends when the model knows the agents well enough to judge a change, or has tried to.
-    pub(crate) fn read_agents_for(
+    /// Returns a future that ends when the model has read the agents, or has tried to. `request` asks it to, and
+    /// returns whether there is a need.
+    pub(crate) fn read_agents(
         &mut self,
         cx: &mut Context<Self>,
-        name: &str,
-        change: &Change,
+        timeout: Duration,
+        request: impl FnOnce(&mut Scheduler, Time) -> bool,
     ) -> Future<()> {
         let now = cx.now();
         let Role::Leader(leader) = &mut self.role else { return Future::ready(()) };
-        if !leader.scheduler.request_agents_for(name, change, now) || leader.scheduler.has_agents_since(now) {
+        if !request(&mut leader.scheduler, now) || leader.scheduler.has_agents_since(now) {
             return Future::ready(());
         }
         let (promise, read) = Promise::pair();
         leader.awaiting_agents.push((now, promise));
         leader.step_by(now, cx);
-        read.after(cx.node().clock(), AGENTS_TIMEOUT, |_| Future::ready(()))
+        read.after(cx.node().clock(), timeout, |_| Future::ready(()))
     }
 
     /// Returns what was awaited, and a future that completes when the end of the wait is durable.

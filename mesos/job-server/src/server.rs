@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures::FutureExt;
@@ -19,6 +20,12 @@ use crate::api::{self, Api};
 use crate::metrics::Gauges;
 use crate::process::ServerProcess;
 use crate::{Connector, Flags, InventoryReader, access};
+
+/// The longest time for which a request waits for a new list of agents.
+const AGENTS_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The same for the verdict on a drain, which must arrive within the master's five seconds.
+const DRAIN_AGENTS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// What a server depends on. [`Flags::parts`] returns the usual ones.
 pub struct Parts {
@@ -137,8 +144,19 @@ impl Server {
 
     /// Returns when the leader knows the agents well enough to judge a change, or has tried to.
     pub(crate) async fn read_agents_for(&self, name: String, change: Change) {
+        let request = move |jobs: &mut Scheduler, now| jobs.request_agents_for(&name, &change, now);
         // If the leader stops meanwhile, the change says so.
-        let _ = self.pid.ask_future(move |server, cx| server.read_agents_for(cx, &name, &change)).await;
+        let _ = self.pid.ask_future(move |server, cx| server.read_agents(cx, AGENTS_TIMEOUT, request)).await;
+    }
+
+    /// Returns when the leader knows whether a drain holds the master's lock, or has tried to find out.
+    pub(crate) async fn read_agents_for_drain(&self, agents: Vec<String>) {
+        let request = move |jobs: &mut Scheduler, now| jobs.request_agents_for_drain(&agents, now);
+        // If the leader stops meanwhile, the verdict says so.
+        let _ = self
+            .pid
+            .ask_future(move |server, cx| server.read_agents(cx, DRAIN_AGENTS_TIMEOUT, request))
+            .await;
     }
 
     /// Ends the wait for absent agents, and returns what was awaited once a quorum has stored that.

@@ -350,3 +350,25 @@ fn migration_does_not_begin_while_another_drain_holds_the_lock() {
     lock(&format!("?release={token}"));
     until("the move", || is_moving().then_some(()));
 }
+
+#[test]
+fn update_does_not_stop_a_task_on_which_a_drain_has_just_counted() {
+    let setup = Setup::new(2);
+    let agent = setup.start_job(&[&PAIR[..], &["update.stop_first = true"]].concat());
+    let tasks = setup.running("task_id");
+    let shell = setup.shell();
+    let lock = |query: &str| request(shell.master, "POST", &format!("/drain-lock{query}"), &[], b"");
+    let token = lock("").json()["token"].take();
+    shell.output(&format!("maintenance drain {agent} --dry-run{}", setup.option));
+    shell.output(&format!("job restart web --detach{}", setup.option));
+    // The deployment of another job gives the update time to begin.
+    write(&shell, "other", &[SERVICE]);
+    shell.output(&format!("job apply other.toml{}", setup.option));
+    assert_eq!(setup.running("task_id"), tasks);
+
+    lock(&format!("?release={token}"));
+    until("the update", || {
+        let running = setup.running("task_id");
+        (running.len() == 2 && running.iter().all(|task| !tasks.contains(task))).then_some(())
+    });
+}

@@ -109,6 +109,7 @@ pub(crate) struct Inventory {
     pub(crate) quotas: Quotas,
     /// Whether the master's registry was restored a moment ago.
     may_lack_agents: bool,
+    is_drain_locked: bool,
     /// Whether the operator has decided not to wait for the absent agents.
     are_absent_agents_given_up: bool,
     /// A request waits for a list of agents from this time or later.
@@ -174,6 +175,7 @@ impl Inventory {
 
     pub(crate) fn record_error(&mut self, error: InventoryError) {
         self.error = Some(error);
+        self.is_drain_locked = false;
     }
 
     pub(crate) fn record_agents(
@@ -193,6 +195,7 @@ impl Inventory {
         self.features = None;
         self.quotas = Quotas::default();
         self.may_lack_agents = false;
+        self.is_drain_locked = false;
         if let Some(directory) = directory {
             self.record_directory(directory);
         }
@@ -205,6 +208,7 @@ impl Inventory {
     /// The directory is a response of its own, so an agent may have registered or left in between.
     fn record_directory(&mut self, directory: AgentDirectory) {
         self.may_lack_agents = directory.may_be_incomplete();
+        self.is_drain_locked = directory.drain_locked();
         self.quotas = directory.quota_usage.map(Quotas::from).unwrap_or_default();
         let features = self.features.insert(BTreeMap::new());
         for agent in directory.agents {
@@ -359,6 +363,10 @@ impl Inventory {
 
     pub(crate) fn may_lack_agents(&self) -> bool {
         self.may_lack_agents
+    }
+
+    pub(crate) fn is_drain_locked(&self) -> bool {
+        self.is_drain_locked
     }
 
     pub(crate) fn give_up_absent_agents(&mut self) {

@@ -13,6 +13,7 @@
 //! | `service`, `batch`, `rollout` | which instances need a task, which tasks stop, and whether a change has succeeded |
 //! | `system`, `canaries`, `turns` | which instances a system job has, and which get a new version first |
 //! | `moves` | which tasks leave their agents, and when a migration has finished |
+//! | `pending_kills`, `drain_lock` | which tasks an update or a drain may count on |
 //! | `placement`, `volumes`, `support`, `fit` | where a task starts |
 //! | `stop_first`, `quota`, `launch_outages` | whether an old task stops before its successor starts |
 //! | `room`, `precedence` | which instance gets the free resources |
@@ -52,6 +53,7 @@ mod copy;
 mod digests;
 mod discovery;
 mod downgrade;
+mod drain_lock;
 mod duplicate_volumes;
 mod edits;
 mod error;

@@ -60,11 +60,13 @@ impl Scheduler {
         let hold = self.hold();
         let Some(job) = self.state.jobs.get_mut(name) else { return };
         step.due = Time::MAX;
-        step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);
+        let awaits_agents = hold.applies_to(job) || self.stranded.jobs.contains(name);
+        step.is_holding = awaits_agents;
         step.author = job.header.author_of_active_change();
         step.needs_agents = !job.complete_addresses(&self.inventory);
+        job.hold_during_drain_check(&self.inventory, step);
         job.advance(&self.inventory, step);
-        if !step.is_holding {
+        if !awaits_agents {
             job.record_found_volumes(&self.inventory, step.now);
         }
         job.watch_quotas(&self.inventory, step);

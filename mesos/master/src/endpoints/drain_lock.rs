@@ -1,7 +1,8 @@
 //! `/drain-lock`: an advisory lock that the CLI and the web UI hold from their last check of the jobs until the drain,
 //! and while they request a migration.
 //!
-//! Without it, two drains could each count on the instances that the other is about to stop.
+//! Without it, two drains could each count on the instances that the other is about to stop. The job server reads it
+//! from the agent directory, and pauses its updates for the same reason.
 
 use std::time::Duration;
 
@@ -25,8 +26,12 @@ pub(crate) struct DrainLock {
 }
 
 impl DrainLock {
+    pub(crate) fn is_held(&self, now: Time) -> bool {
+        self.held_until.is_some_and(|end| now < end)
+    }
+
     fn acquire(&mut self, now: Time) -> Option<u64> {
-        if self.held_until.is_some_and(|end| now < end) {
+        if self.is_held(now) {
             return None;
         }
         // The holder of a previous master's lock must not release this one.

@@ -26,6 +26,7 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         ));
     }
     let inferred = gate::ask(&master, MasterProcess::infer_features).await?;
+    let is_drain_locked = gate::ask(&master, |master, cx| master.drain_lock.is_held(cx.now())).await?;
     let renderer = view.identity.renderer.clone();
     let principal = request.principal.and_then(|principal| principal.value.clone());
     let job_servers = crate::endpoints::job_server_principals(&view.identity).unwrap_or_default();
@@ -33,6 +34,7 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let respond = move || {
         let mut directory = directory(&view.snapshot, &inferred);
         directory.quota_usage = super::quota_usage::of(&view.snapshot, principal.as_deref(), is_job_server);
+        directory.drain_locked = is_drain_locked.then_some(true);
         media::respond(content_type, &directory)
     };
     gate::work(&renderer, respond).await

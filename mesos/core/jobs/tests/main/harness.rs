@@ -143,6 +143,13 @@ impl Harness {
         self
     }
 
+    /// Does what the server does before its verdict on a drain.
+    pub(crate) fn prepare_drain(&mut self, agents: &[String]) -> &mut Self {
+        self.due = self.now();
+        self.scheduler.request_agents_for_drain(agents, self.due);
+        self
+    }
+
     pub(crate) fn send(&mut self, event: Event) -> &mut Self {
         self.cluster.events.push_back(event);
         self

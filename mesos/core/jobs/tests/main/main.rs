@@ -3,6 +3,7 @@
 mod canaries;
 mod discovery;
 mod door;
+mod drain_lock;
 mod editions;
 mod file;
 mod groups;

@@ -148,6 +148,7 @@ pub(crate) struct Model {
     pub(crate) missing_features: BTreeMap<String, Feature>,
     /// Until when the master says that its restored registry may lack agents.
     pub(crate) incomplete_until: Time,
+    pub(crate) is_drain_locked: bool,
     pub(crate) inventory_requests: Vec<Scope>,
     /// Whether statuses have the results of checks, and executors confirm their messages.
     pub(crate) has_executors: bool,
@@ -549,6 +550,7 @@ impl Model {
         let mut directory = AgentDirectory::default();
         directory.quota_usage = self.quota_usage();
         directory.may_be_incomplete = Some(self.now < self.incomplete_until);
+        directory.drain_locked = Some(self.is_drain_locked);
         for name in self.agents.keys() {
             let mut agent = agent_directory::Agent::default();
             agent.agent_id = name.as_str().into();

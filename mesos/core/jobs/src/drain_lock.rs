@@ -1,0 +1,42 @@
+//! A drain counts on the tasks that it finds healthy on other agents. It holds the master's drain lock from that check
+//! until its kills, and no update may stop one of those tasks meanwhile.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use stout::Time;
+
+use crate::inventory::Inventory;
+use crate::job::Job;
+use crate::scheduler::Scheduler;
+use crate::spec::Kind;
+use crate::step::Step;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+impl Job {
+    fn limits_drains(&self) -> bool {
+        self.spec().kind == Kind::Service && self.spec().update.min_healthy.is_some() && self.count() > 0
+    }
+
+    pub(crate) fn hold_during_drain_check(&self, inventory: &Inventory, step: &mut Step) {
+        if inventory.is_drain_locked() && self.limits_drains() {
+            step.is_holding = true;
+            inventory.poll(POLL_INTERVAL, step);
+        }
+    }
+}
+
+impl Scheduler {
+    /// Requests the state of the lock if a drain of these agents needs it, and returns whether it does. Wait for
+    /// [`has_agents_since`](Self::has_agents_since) before the [verdict](Self::drain_verdict).
+    pub fn request_agents_for_drain(&mut self, agents: &[String], now: Time) -> bool {
+        let drained: BTreeSet<_> = agents.iter().collect();
+        let is_affected = |job: &Job| job.tasks().any(|task| drained.contains(&task.agent));
+        let is_needed = self.state.live_jobs().any(|job| job.limits_drains() && is_affected(job));
+        if is_needed {
+            self.inventory.require_since(now);
+        }
+        is_needed
+    }
+}

@@ -1,0 +1,53 @@
+//! Updates while a drain is between its last check and its kills.
+
+use mesos_jobs::view::{InstanceState, JobState};
+use mesos_jobs::{Change, RolloutState};
+
+use crate::harness::Harness;
+
+const VOLUME: &str = "role = 'db'; volumes = [{ path = 'data', size = 10 }]";
+
+fn running(harness: &Harness) -> Vec<String> {
+    let rows = harness.status().instances.into_iter();
+    rows.filter(|row| row.state == InstanceState::Running).filter_map(|row| row.task_id).collect()
+}
+
+fn check_under_lock(harness: &mut Harness) {
+    harness.cluster.is_drain_locked = true;
+    harness.prepare_drain(&["a".to_owned(), "b".to_owned()]).run(1);
+}
+
+#[test]
+fn update_stops_no_task_under_the_lock_and_then_succeeds() {
+    for kind in ["update.parallel = 1", "update.stop_first = true", VOLUME] {
+        for moment in 0..25 {
+            let mut harness = Harness::new(&["a", "b"]);
+            let service = "command = 'a'; count = 3; ports.http = 0; update.min_healthy = 2";
+            harness.apply(&format!("{service}; update.timeout = '30s'; {kind}")).run(60);
+            let old = harness.tasks();
+            harness.change(Change::Restart { pull: false }).run(moment);
+            check_under_lock(&mut harness);
+            let counted = running(&harness);
+            harness.run(50);
+            harness.fail_over(0).run(10);
+            let left = running(&harness);
+            assert!(counted.iter().all(|task| left.contains(task)), "{kind}, after {moment} s: {left:?}");
+
+            harness.cluster.is_drain_locked = false;
+            assert!(harness.run(90) >= 2);
+            assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "{kind}, after {moment} s");
+            assert!(harness.tasks().iter().all(|task| !old.contains(task)));
+        }
+    }
+}
+
+#[test]
+fn job_can_start_and_stop_under_the_lock() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("command = 'a'; count = 2; update.min_healthy = 1; {VOLUME}")).run(60);
+    check_under_lock(&mut harness);
+    harness.change(Change::Scale { count: 3 }).run(30);
+    assert_eq!(harness.summary().healthy, 3);
+    harness.change(Change::Stop { purge: false }).run(20);
+    assert_eq!(harness.state(), JobState::Stopped);
+}
