@@ -10,20 +10,18 @@ use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
 use crate::spec::Kind;
-use crate::step::Step;
 
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// How often a paused job checks for the release.
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 impl Job {
     fn limits_drains(&self) -> bool {
         self.spec().kind == Kind::Service && self.spec().update.min_healthy.is_some() && self.count() > 0
     }
 
-    pub(crate) fn hold_during_drain_check(&self, inventory: &Inventory, step: &mut Step) {
-        if inventory.is_drain_locked() && self.limits_drains() {
-            step.is_holding = true;
-            inventory.poll(POLL_INTERVAL, step);
-        }
+    /// Returns whether the job must not stop a healthy task now.
+    pub(crate) fn is_paused_by_drain(&self, inventory: &Inventory) -> bool {
+        inventory.is_drain_locked() && self.limits_drains()
     }
 }
 

@@ -86,11 +86,20 @@ impl RolloutState {
 pub(crate) struct Progress {
     ready: u32,
     since: Time,
+    paused_at: Option<Time>,
 }
 
 impl Progress {
     pub(crate) fn new(now: Time) -> Self {
-        Self { ready: 0, since: now }
+        Self { ready: 0, since: now, paused_at: None }
+    }
+
+    /// Pauses or resumes the timeout.
+    pub(crate) fn pause_if(&mut self, is_paused: bool, now: Time) {
+        if let Some(paused_at) = self.paused_at {
+            self.since += now - paused_at;
+        }
+        self.paused_at = is_paused.then_some(now);
     }
 }
 
@@ -174,7 +183,7 @@ impl Job {
         let awaits_check =
             self.tasks().any(|task| task.awaits_edit && task.edited_at.is_some() && task.is_healthy());
         if ready > self.progress.ready || step.is_holding || awaits_check {
-            self.progress = Progress { ready, since: step.now };
+            self.progress = Progress { ready, since: step.now, ..self.progress };
         }
         let update = &self.spec().update;
         let mut deadline = self.progress.since + update.timeout.0;

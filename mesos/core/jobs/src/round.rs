@@ -60,13 +60,11 @@ impl Scheduler {
         let hold = self.hold();
         let Some(job) = self.state.jobs.get_mut(name) else { return };
         step.due = Time::MAX;
-        let awaits_agents = hold.applies_to(job) || self.stranded.jobs.contains(name);
-        step.is_holding = awaits_agents;
+        step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);
         step.author = job.header.author_of_active_change();
         step.needs_agents = !job.complete_addresses(&self.inventory);
-        job.hold_during_drain_check(&self.inventory, step);
         job.advance(&self.inventory, step);
-        if !awaits_agents {
+        if !step.is_holding {
             job.record_found_volumes(&self.inventory, step.now);
         }
         job.watch_quotas(&self.inventory, step);

@@ -3,11 +3,11 @@
 //! A healthy task is stopped here only if another one has taken its place, or the count no longer includes it.
 //! `stop_first` has the one other case.
 
+mod observation;
 mod pass;
 
 use std::time::Duration;
 
-use crate::canaries;
 use crate::events::StopReason;
 use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
@@ -15,6 +15,7 @@ use crate::job::{Extent, Job, Standing};
 use crate::rollout::RolloutState;
 use crate::spec::Kind;
 use crate::step::Step;
+use crate::{canaries, drain_lock};
 use pass::{Decision, Pass, Passes, Stage};
 
 /// How long a task must be healthy for earlier failures to be forgotten.
@@ -46,13 +47,18 @@ impl Job {
             self.replace_tasks_with_outdated_files(step);
             self.confirm_edits(step);
         }
-        let mut passes = Passes::new(self, step);
+        let mut passes = Passes::new(self, inventory, step);
+        if passes.current.is_paused {
+            inventory.poll(drain_lock::POLL_INTERVAL, step);
+        }
+        let is_suspended = self.watch_new_tasks(&passes, inventory, step);
+        self.progress.pause_if(passes.current.is_paused || is_suspended, step.now);
         let mut census = self.census(&passes);
         let rollout_before = self.header.rollout.state;
         self.supervise_rollout(census.ready, inventory, step);
         if self.header.rollout.state != rollout_before {
             // A rollback has another version.
-            passes = Passes::new(self, step);
+            passes = Passes::new(self, inventory, step);
             census = self.census(&passes);
         }
         self.update_instances(&passes, census, step);
@@ -138,6 +144,8 @@ impl Job {
                 if pass.is_subscribed && instance.is_serving() {
                     stand_ins.push(*key);
                 }
+            } else if pass.is_paused && instance.is_healthy() {
+                instance.wait = Wait::Nothing;
             } else if awaiting.contains(key) {
                 instance.stop_all_and_await_missing(StopReason::Unwanted, step);
             } else {
@@ -184,6 +192,12 @@ impl Job {
             succeeded += self.wanted_instances().filter(|instance| is_passed_over(instance)).count();
         }
         let extent = self.extent();
+        let has_yet_to_stop = |(key, it): (&Key, &Instance)| {
+            extent.standing(*key, it) == Standing::Surplus && !it.tasks.is_empty() && !stand_ins.contains(key)
+        };
+        if self.instances.iter().any(has_yet_to_stop) {
+            return false;
+        }
         let is_involved = |(key, it): &(&Key, &Instance)| {
             extent.standing(**key, it) != Standing::OnHold && !is_passed_over(it)
         };

@@ -15,7 +15,6 @@ pub(crate) struct Step {
     /// Whether the log has been compared with the master's inventory since the takeover.
     pub(crate) is_log_verified: bool,
     /// Whether the job that is advancing must stop no task and start none with a volume, because agents are awaited.
-    /// The drain lock sets it only for the planning, so that it prevents no start.
     pub(crate) is_holding: bool,
     /// The principal whose change of that job is in progress.
     pub(crate) author: Option<String>,

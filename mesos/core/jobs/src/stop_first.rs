@@ -64,7 +64,9 @@ impl Job {
         let mut blockers = self.blockers();
         // Nor are there any for a role that the master has rejected.
         blockers.retain(|blocker| placement.subscription.has_role(&blocker.spec.role));
-        if blockers.is_empty() || self.awaits_digests(&self.header.current) {
+        let must_wait =
+            self.awaits_digests(&self.header.current) || self.is_paused_by_drain(placement.inventory);
+        if blockers.is_empty() || must_wait {
             return;
         }
         let minimum = self.min_healthy(step.now);

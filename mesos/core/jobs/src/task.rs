@@ -114,6 +114,9 @@ pub(crate) struct Task {
     /// When the master was asked for its state, if there is no response yet.
     #[serde(skip)]
     pub(crate) unconfirmed_since: Option<Time>,
+    /// When its agent was found disconnected, if it was still being observed.
+    #[serde(skip)]
+    pub(crate) disconnected_at: Option<Time>,
     /// Its own ID and those of its members, as far as the master has a request to kill them.
     #[serde(skip)]
     pub(crate) pending_kills: BTreeSet<String>,
@@ -198,7 +201,7 @@ impl Task {
     }
 
     pub(crate) fn has_served_for(&self, time: Duration, now: Time) -> bool {
-        self.is_serving() && self.since + time <= now
+        self.is_serving() && self.since + time <= self.disconnected_at.unwrap_or(now)
     }
 
     pub(crate) fn is_stopping(&self) -> bool {

@@ -8,6 +8,7 @@ use stout::Time;
 use crate::events::StopReason;
 use crate::header::Version;
 use crate::instance::{Instance, Key, Wait};
+use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::rollout::RolloutState;
 use crate::room::Room;
@@ -78,6 +79,8 @@ pub(super) struct Pass {
     is_halted: bool,
     /// Whether no update begins, because no old task could stop.
     is_holding: bool,
+    /// Whether the healthy tasks stay as they are, because a drain holds the lock.
+    pub(super) is_paused: bool,
     /// Whether an old task keeps running beside its ready successor, which is a canary.
     keeps_old_tasks: bool,
     is_stable: bool,
@@ -97,7 +100,7 @@ pub(super) struct Passes {
 }
 
 impl Passes {
-    pub(super) fn new(job: &Job, step: &Step) -> Self {
+    pub(super) fn new(job: &Job, inventory: &Inventory, step: &Step) -> Self {
         let header = &job.header;
         let baseline = header.canaries.and(header.last_stable()).map(|version| Pass {
             is_baseline: true,
@@ -106,9 +109,9 @@ impl Passes {
             is_stable: true,
             fallback: None,
             unpromoted: header.unpromoted_revisions(),
-            ..Pass::new(job, version, step)
+            ..Pass::new(job, version, inventory, step)
         });
-        Self { current: Pass::new(job, &header.current, step), baseline }
+        Self { current: Pass::new(job, &header.current, inventory, step), baseline }
     }
 
     pub(super) fn for_instance(&self, key: Key) -> &Pass {
@@ -120,7 +123,7 @@ impl Passes {
 }
 
 impl Pass {
-    fn new(job: &Job, version: &Version, step: &Step) -> Self {
+    fn new(job: &Job, version: &Version, inventory: &Inventory, step: &Step) -> Self {
         let healthy_for = job.spec().update.healthy_for.0;
         let is_stable = job.header.is_revision_stable();
         let extended = job.spec().observation_time();
@@ -137,6 +140,7 @@ impl Pass {
             is_baseline: false,
             is_halted: job.header.rollout.state == RolloutState::Failed && !is_stable,
             is_holding: step.is_holding,
+            is_paused: job.is_paused_by_drain(inventory),
             keeps_old_tasks: job.header.canaries.is_some(),
             is_stable,
             was_down: job.header.was_down,
@@ -227,6 +231,7 @@ impl Pass {
         let may_begin = !self.is_halted && !self.is_holding;
         let may_take_slot = may_begin && has_free_slot;
         match stage {
+            Stage::Ready | Stage::Queued if self.is_paused => Decision::Keep,
             Stage::Ready => Decision::Retire,
             Stage::Starting => Decision::Keep,
             Stage::Down => Decision::Start,
@@ -242,7 +247,7 @@ impl Pass {
 
     pub(super) fn perform(&self, decision: Decision, instance: &mut Instance, step: &mut Step) {
         let is_outdated = |task: &Task| !self.is_current(task);
-        if instance.tasks.len() > 1 && self.is_subscribed {
+        if instance.tasks.len() > 1 && self.is_subscribed && !self.is_paused {
             if instance.tasks.iter().any(|task| self.is_current(task) || self.works(task)) {
                 instance.stop(|task| is_outdated(task) && !self.works(task), StopReason::Outdated, step);
             }

@@ -299,6 +299,10 @@ fn describe_phase(task: &Task, standing: Standing) -> (InstanceState, Reason) {
         Phase::Healthy if task.unconfirmed_since.is_some() => {
             (InstanceState::Running, Reason::normal("the leading master has not confirmed the task yet"))
         }
+        Phase::Healthy if task.disconnected_at.is_some() => {
+            let problem = "the new task cannot be observed while its agent is disconnected";
+            (InstanceState::Running, Reason::Problem(problem.to_owned()))
+        }
         Phase::Healthy if standing == Standing::Surplus => {
             (InstanceState::Running, Reason::normal("kept until the instances below the count are healthy"))
         }

@@ -51,3 +51,31 @@ fn job_can_start_and_stop_under_the_lock() {
     harness.change(Change::Stop { purge: false }).run(20);
     assert_eq!(harness.state(), JobState::Stopped);
 }
+
+#[test]
+fn scaling_down_does_not_succeed_until_the_lock_is_released() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply("command = 'a'; count = 3; update.min_healthy = 1").run(60);
+    check_under_lock(&mut harness);
+    harness.change(Change::Scale { count: 1 }).run(30);
+    assert_eq!((harness.summary().rollout.state, harness.tasks().len()), (RolloutState::InProgress, 3));
+    harness.cluster.is_drain_locked = false;
+    harness.run(10);
+    assert_eq!((harness.summary().rollout.state, harness.tasks().len()), (RolloutState::Succeeded, 1));
+}
+
+#[test]
+fn frequent_drains_prevent_neither_an_update_nor_its_rollback() {
+    for (command, outcome) in [("b", RolloutState::Succeeded), ("hang", RolloutState::RolledBack)] {
+        let mut harness = Harness::new(&["a", "b"]);
+        let service = "count = 2; placement.max_per_agent = 1; update = { min_healthy = 1, timeout = '30s' }";
+        harness.apply(&format!("command = 'a'; {service}")).run(60);
+        harness.apply(&format!("command = '{command}'; {service}"));
+        for _ in 0..30 {
+            check_under_lock(&mut harness);
+            harness.cluster.is_drain_locked = false;
+            harness.run(3);
+        }
+        assert_eq!(harness.summary().rollout.state, outcome);
+    }
+}

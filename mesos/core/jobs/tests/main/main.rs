@@ -13,6 +13,7 @@ mod images;
 mod late_agents;
 mod launch_outages;
 mod moves;
+mod observation;
 mod owners;
 mod pending_kills;
 mod placement;

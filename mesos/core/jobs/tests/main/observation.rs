@@ -1,0 +1,54 @@
+//! New tasks whose agent disconnects before they have been healthy for long enough.
+
+use mesos_jobs::{Change, RolloutState};
+
+use crate::harness::{Condition, Harness, spec};
+
+const SERVICE: &str = "update.healthy_for = '20s'; update.timeout = '40s'";
+
+#[test]
+fn old_task_stays_until_the_agent_of_its_successor_returns() {
+    let update = |more: &str| Change::apply(spec(&format!("command = 'b'; count = 2; {SERVICE}{more}")));
+    let changes = [
+        update(""),
+        update("; update.canaries = 1; update.promote = 'auto'"),
+        Change::Restart { pull: false },
+        Change::Migrate { agents: vec!["a".to_owned()] },
+    ];
+    for change in changes {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness
+            .set("b", Condition::Deactivated)
+            .apply(&format!("command = 'a'; count = 2; {SERVICE}"))
+            .run(60);
+        let old = harness.tasks();
+        harness.set("a", Condition::Deactivated).set("b", Condition::Normal).change(change).run(10);
+        harness.set("b", Condition::Disconnected).run(60);
+        harness.fail_over(0).run(60);
+        assert_eq!(harness.cluster.tasks_on("a"), old);
+        assert!(harness.status().first_problem().unwrap().ends_with("its agent is disconnected"));
+
+        harness.set("b", Condition::Normal).run(60);
+        assert_eq!(["a", "b"].map(|agent| harness.cluster.tasks_on(agent).len()), [0, 2]);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+    }
+}
+
+#[test]
+fn first_version_does_not_succeed_unobserved() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(&format!("command = 'a'; {SERVICE}")).run(10);
+    harness.set("a", Condition::Disconnected).run(60);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    harness.set("a", Condition::Normal).run(5);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
+fn earlier_task_on_a_disconnected_agent_does_not_hold_up_scaling() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("command = 'a'; count = 2; {SERVICE}")).run(60);
+    harness.set("a", Condition::Disconnected).fail_over(0).run(5);
+    harness.change(Change::Scale { count: 3 }).run(35);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
