@@ -99,8 +99,9 @@ impl Job {
     fn first_disconnected_canary(&self, inventory: &Inventory) -> Option<String> {
         self.updated().find_map(|(key, instance)| {
             let canary = instance.tasks.iter().find(|task| task.is_current(self.header.current.revision))?;
-            let agent = inventory.agent(&canary.agent).filter(|agent| agent.is_disconnected)?;
-            Some(format!("instance {} is on agent {}, which is disconnected", key.index, agent.hostname))
+            let describe =
+                || format!("instance {} is on agent {}, which is disconnected", key.index, canary.hostname);
+            inventory.is_disconnected(&canary.agent).then(describe)
         })
     }
 

@@ -385,6 +385,13 @@ impl Inventory {
         self.agent(id).is_some_and(|agent| agent.is_active)
     }
 
+    /// Returns whether the master is known to have no connection to an agent, registered or not.
+    pub(crate) fn is_disconnected(&self, id: &str) -> bool {
+        let is_listed =
+            self.agent(id).map_or_else(|| self.absent_agents.contains_key(id), |it| it.is_disconnected);
+        is_listed && !self.is_unsupported()
+    }
+
     /// Returns an agent's hostname, or its ID if it is not registered.
     pub(crate) fn hostname<'a>(&'a self, id: &'a str) -> &'a str {
         self.agent(id).map_or(id, |agent| &agent.hostname)

@@ -51,8 +51,8 @@ impl Job {
         if passes.current.is_paused {
             inventory.poll(drain_lock::POLL_INTERVAL, step);
         }
-        let is_suspended = self.watch_new_tasks(&passes, inventory, step);
-        self.progress.pause_if(passes.current.is_paused || is_suspended, step.now);
+        self.watch_new_tasks(&passes, inventory, step);
+        self.progress.pause_if(passes.current.is_paused, step.now);
         let mut census = self.census(&passes);
         let rollout_before = self.header.rollout.state;
         self.supervise_rollout(census.ready, inventory, step);

@@ -63,6 +63,13 @@ impl Scheduler {
         let is_shown = move |key: &Key| job.is_service() || key.run > 0 && !hidden_runs.contains(&key.run);
         let shown = job.instances.iter().filter(move |(key, _)| is_shown(key));
         let rows = shown.flat_map(move |(key, instance)| self.rows(job, *key, instance, now));
+        let is_paused = job.header.rollout.state.is_active() && job.is_paused_by_drain(&self.inventory);
+        let rows = rows.map(move |mut row| {
+            if is_paused && row.reason.is_none() {
+                row.reason = Some("the rollout is paused while a drain holds the master's lock".to_owned());
+            }
+            row
+        });
         rows.chain(job.rival_rows()).chain(job.duplicate_rows())
     }
 

@@ -59,6 +59,7 @@ fn scaling_down_does_not_succeed_until_the_lock_is_released() {
     check_under_lock(&mut harness);
     harness.change(Change::Scale { count: 1 }).run(30);
     assert_eq!((harness.summary().rollout.state, harness.tasks().len()), (RolloutState::InProgress, 3));
+    assert!(harness.reason().contains("paused while a drain"));
     harness.cluster.is_drain_locked = false;
     harness.run(10);
     assert_eq!((harness.summary().rollout.state, harness.tasks().len()), (RolloutState::Succeeded, 1));

@@ -35,13 +35,20 @@ fn old_task_stays_until_the_agent_of_its_successor_returns() {
 }
 
 #[test]
-fn first_version_does_not_succeed_unobserved() {
-    let mut harness = Harness::new(&["a"]);
-    harness.apply(&format!("command = 'a'; {SERVICE}")).run(10);
-    harness.set("a", Condition::Disconnected).run(60);
-    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
-    harness.set("a", Condition::Normal).run(5);
-    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+fn observation_starts_over_when_the_agent_returns() {
+    for condition in [Condition::Disconnected, Condition::Absent] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply(&format!("command = 'a'; {SERVICE}")).run(15);
+        harness.set("a", condition);
+        if condition == Condition::Absent {
+            harness.cluster.fail_over();
+        }
+        harness.run(60);
+        harness.set("a", Condition::Normal).run(18);
+        assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+        harness.run(30);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+    }
 }
 
 #[test]
