@@ -114,6 +114,7 @@ impl Job {
     ) -> Option<Verdict> {
         let is_wanted = self.is_service() || self.header.run(key.run).is_some_and(Run::is_active);
         let is_service = self.is_service();
+        let revision = self.version_of(key).revision;
         let instance = self.instances.get_mut(&key)?;
         let position = instance.missing.iter().position(|missing| missing.task.id == status.task_id.value)?;
         let presence = Presence::of(status);
@@ -122,7 +123,13 @@ impl Job {
         }
         let MissingTask { mut task, replace_after } = instance.edit().missing.remove(position);
         self.due = now;
-        let is_superseded = instance.is_serving() || instance.outcome == Some(Outcome::Succeeded);
+        // The old task that it is to replace does not make it superfluous.
+        let is_awaited_successor = is_service
+            && replace_after.is_some()
+            && task.is_current(revision)
+            && !instance.tasks.iter().any(|other| other.is_current(revision));
+        let is_superseded =
+            instance.is_serving() && !is_awaited_successor || instance.outcome == Some(Outcome::Succeeded);
         if presence == Presence::Live && (is_superseded || !is_wanted) {
             return Some(Verdict::Kill);
         }
@@ -144,7 +151,8 @@ impl Job {
         task.since = now;
         // The master has forgotten the kills of the unreachable agent.
         task.pending_kills.clear();
-        instance.edit().tasks.insert(0, task);
+        let position = if is_awaited_successor { instance.tasks.len() } else { 0 };
+        instance.edit().tasks.insert(position, task);
         None
     }
 }
