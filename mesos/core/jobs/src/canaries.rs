@@ -1,7 +1,6 @@
 //! Canaries: the first few instances try a new version, each beside its old task, and the others wait for promotion.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use stout::Time;
@@ -15,9 +14,6 @@ use crate::rollout::{Progress, RolloutState};
 use crate::spec::Promotion;
 use crate::step::Step;
 use crate::task::Task;
-
-/// How often the agents are read while there are canaries. The master does not announce a disconnection.
-pub(crate) const AGENTS_POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How far the canaries are. The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,9 +95,15 @@ impl Job {
     fn first_disconnected_canary(&self, inventory: &Inventory) -> Option<String> {
         self.updated().find_map(|(key, instance)| {
             let canary = instance.tasks.iter().find(|task| task.is_current(self.header.current.revision))?;
-            let describe =
-                || format!("instance {} is on agent {}, which is disconnected", key.index, canary.hostname);
-            inventory.is_disconnected(&canary.agent).then(describe)
+            let describe = || {
+                format!(
+                    "instance {} cannot be observed without a connection to agent {}",
+                    key.index, canary.hostname
+                )
+            };
+            let is_disconnected =
+                canary.disconnected_at.is_some() || inventory.is_disconnected(&canary.agent);
+            is_disconnected.then(describe)
         })
     }
 

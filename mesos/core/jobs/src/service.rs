@@ -8,6 +8,7 @@ mod pass;
 
 use std::time::Duration;
 
+use crate::drain_lock;
 use crate::events::StopReason;
 use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
@@ -15,7 +16,6 @@ use crate::job::{Extent, Job, Standing};
 use crate::rollout::RolloutState;
 use crate::spec::Kind;
 use crate::step::Step;
-use crate::{canaries, drain_lock};
 use pass::{Decision, Pass, Passes, Stage};
 
 /// How long a task must be healthy for earlier failures to be forgotten.
@@ -74,7 +74,6 @@ impl Job {
         self.finish_moves(step);
         self.forget_old_failures(&passes, step);
         if self.header.canaries.is_some() && self.count() > 0 {
-            inventory.poll(canaries::AGENTS_POLL_INTERVAL, step);
             if self.updated().all(|(_, it)| pass.has_current_task_that_served(it, pass.observation)) {
                 self.accept_canaries(step);
             }

@@ -114,7 +114,7 @@ pub(crate) struct Task {
     /// When the master was asked for its state, if there is no response yet.
     #[serde(skip)]
     pub(crate) unconfirmed_since: Option<Time>,
-    /// When its agent was found disconnected, if it was still being observed.
+    /// When its agent or the master was found disconnected, if it was still being observed.
     #[serde(skip)]
     pub(crate) disconnected_at: Option<Time>,
     /// Its own ID and those of its members, as far as the master has a request to kill them.

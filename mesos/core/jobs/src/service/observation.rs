@@ -1,6 +1,7 @@
-//! Suspends the observation of a new task while its agent is disconnected, and so could not report a failure.
+//! Suspends the observation of a new task while its failure could not be reported, because its agent or the master is
+//! disconnected.
 //!
-//! It starts over when the agent returns, because some checks run through the agent, and need time to fail.
+//! It then starts over, because some checks run through the agent, and need time to fail.
 
 use std::time::Duration;
 
@@ -9,9 +10,32 @@ use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::rollout::Progress;
 use crate::step::Step;
+use crate::task::Task;
 
 /// The master does not announce a disconnection, so the agents are read this often during an observation.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The same for canaries that have passed, which can await promotion for days.
+const CANARY_POLL_INTERVAL: Duration = Duration::from_secs(5);
+
+/// A shorter gap, as for a subscription with another role, does not restart an observation.
+const GAP_MIN: Duration = Duration::from_millis(500);
+
+impl Task {
+    /// Suspends or restarts its observation, and returns whether it has done either.
+    fn watch_connection(&mut self, inventory: &Inventory, step: &Step) -> bool {
+        let is_still_unconfirmed = self.disconnected_at.is_some() && self.unconfirmed_since.is_some();
+        if !step.is_subscribed || is_still_unconfirmed || inventory.is_disconnected(&self.agent) {
+            self.disconnected_at.get_or_insert(step.now);
+            return true;
+        }
+        let starts_over = self.disconnected_at.take().is_some_and(|time| time + GAP_MIN <= step.now);
+        if starts_over {
+            self.since = step.now;
+        }
+        starts_over
+    }
+}
 
 impl Job {
     pub(super) fn watch_new_tasks(&mut self, passes: &Passes, inventory: &Inventory, step: &mut Step) {
@@ -19,25 +43,29 @@ impl Job {
         let is_stable = self.header.is_revision_stable();
         for (key, instance) in self.instances.iter_mut() {
             let pass = passes.for_instance(*key);
+            let is_canary = is_rolling_out && self.header.canaries.is_some() && !pass.is_baseline;
             let is_replacing =
                 instance.is_updating || instance.tasks.len() > 1 || !instance.moving_from.is_empty();
             for task in instance.tasks_mut() {
                 let is_new =
                     is_replacing || is_rolling_out && (!is_stable || task.since >= self.rollout_began);
-                let disconnected_at = task.disconnected_at.take();
-                let observed_until = disconnected_at.unwrap_or(step.now);
-                let needs_time = task.is_healthy() && observed_until < task.since + pass.observation;
-                if !is_new || !needs_time || !pass.is_current(task) {
+                let needs_time =
+                    is_new && task.disconnected_at.unwrap_or(step.now) < task.since + pass.observation;
+                let is_watched = (needs_time || is_canary) && task.is_healthy() && pass.is_current(task);
+                if !is_watched {
+                    task.disconnected_at = None;
                     continue;
                 }
-                inventory.poll(POLL_INTERVAL, step);
-                if inventory.is_disconnected(&task.agent) {
-                    task.disconnected_at = Some(observed_until);
-                    self.progress = Progress::new(step.now);
-                } else if disconnected_at.is_some() {
-                    task.since = step.now;
+                let is_interrupted = task.watch_connection(inventory, step);
+                // A rollout still times out without a master.
+                if is_interrupted && step.is_subscribed {
                     self.progress = Progress::new(step.now);
                 }
+                let interval =
+                    if needs_time || is_interrupted { POLL_INTERVAL } else { CANARY_POLL_INTERVAL };
+                inventory.poll(interval, step);
+                // Neither a failed request nor the loss of the master wakes the job.
+                step.wake_at(step.now + interval);
             }
         }
     }

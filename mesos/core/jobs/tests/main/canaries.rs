@@ -87,7 +87,9 @@ fn canary_does_not_pass_while_its_agent_is_disconnected() {
     let mut harness = updated_to("two", "");
     let tasks = harness.tasks();
     harness.set("a", Condition::Disconnected).set("b", Condition::Disconnected).run(6);
-    assert!(harness.status().canary_problem.unwrap().ends_with("which is disconnected"));
+    assert!(harness.status().canary_problem.unwrap().contains("without a connection"));
     harness.set("a", Condition::Normal).set("b", Condition::Normal).run(6);
+    assert!(harness.status().canary_problem.unwrap().contains("not known to have been healthy"));
+    harness.run(10);
     assert_eq!((harness.status().canary_problem, harness.tasks()), (None, tasks));
 }

@@ -26,7 +26,7 @@ fn old_task_stays_until_the_agent_of_its_successor_returns() {
         harness.set("b", Condition::Disconnected).run(60);
         harness.fail_over(0).run(60);
         assert_eq!(harness.cluster.tasks_on("a"), old);
-        assert!(harness.status().first_problem().unwrap().ends_with("its agent is disconnected"));
+        assert!(harness.status().first_problem().unwrap().contains("without a connection"));
 
         harness.set("b", Condition::Normal).run(60);
         assert_eq!(["a", "b"].map(|agent| harness.cluster.tasks_on(agent).len()), [0, 2]);
@@ -58,4 +58,32 @@ fn earlier_task_on_a_disconnected_agent_does_not_hold_up_scaling() {
     harness.set("a", Condition::Disconnected).fail_over(0).run(5);
     harness.change(Change::Scale { count: 3 }).run(35);
     assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
+fn time_without_a_master_does_not_count() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(&format!("command = 'a'; {SERVICE}")).run(60);
+    harness.apply(&format!("command = 'b'; {SERVICE}")).run(5);
+    harness.cluster.fail_over();
+    harness.cluster.is_down = true;
+    harness.run(25);
+    harness.cluster.is_down = false;
+    harness.run(18);
+    assert_eq!(harness.commands(), "a b");
+    harness.run(30);
+    assert_eq!((harness.summary().rollout.state, &*harness.commands()), (RolloutState::Succeeded, "b"));
+}
+
+#[test]
+fn successor_that_returns_within_its_unreachable_delay_is_kept() {
+    let service = "update.healthy_for = '20s'; restart.unreachable_delay = '1h'";
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.set("b", Condition::Deactivated).apply(&format!("command = 'a'; {service}")).run(60);
+    harness.set("a", Condition::Deactivated).set("b", Condition::Normal);
+    harness.apply(&format!("command = 'b'; {service}")).run(10);
+    let successor = harness.cluster.tasks_on("b");
+    harness.set("b", Condition::Unreachable).run(60);
+    harness.set("b", Condition::Normal).run(60);
+    assert_eq!((harness.summary().rollout.state, harness.tasks()), (RolloutState::Succeeded, successor));
 }
