@@ -144,7 +144,7 @@ impl Job {
             instance.edit().outcome = None;
             instance.wait = Wait::Nothing;
         }
-        if !instance.has_running_task() {
+        if !instance.has_running_task() && !task.is_current(revision) {
             // It may have got its turn only because it had no task.
             instance.end_turn();
         }

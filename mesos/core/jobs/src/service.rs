@@ -194,7 +194,9 @@ impl Job {
         let has_yet_to_stop = |(key, it): (&Key, &Instance)| {
             extent.standing(*key, it) == Standing::Surplus && !it.tasks.is_empty() && !stand_ins.contains(key)
         };
-        if self.instances.iter().any(has_yet_to_stop) {
+        // The count of a system job leaves out a disconnected agent.
+        let is_unobserved = self.tasks().any(|task| task.disconnected_at.is_some());
+        if is_unobserved || self.instances.iter().any(has_yet_to_stop) {
             return false;
         }
         let is_involved = |(key, it): &(&Key, &Instance)| {

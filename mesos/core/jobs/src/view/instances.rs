@@ -300,7 +300,7 @@ fn describe_phase(task: &Task, standing: Standing) -> (InstanceState, Reason) {
             (InstanceState::Running, Reason::normal("the leading master has not confirmed the task yet"))
         }
         Phase::Healthy if task.disconnected_at.is_some() => {
-            let problem = "the new task cannot be observed without a connection to its agent";
+            let problem = "the new task cannot be observed without a connection to the master and its agent";
             (InstanceState::Running, Reason::Problem(problem.to_owned()))
         }
         Phase::Healthy if standing == Standing::Surplus => {

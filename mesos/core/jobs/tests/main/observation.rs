@@ -87,3 +87,28 @@ fn successor_that_returns_within_its_unreachable_delay_is_kept() {
     harness.set("b", Condition::Normal).run(60);
     assert_eq!((harness.summary().rollout.state, harness.tasks()), (RolloutState::Succeeded, successor));
 }
+
+#[test]
+fn system_job_observes_a_returned_task_before_it_updates_the_next() {
+    let job = "kind = 'system'; update.healthy_for = '20s'; update.stop_first = true; restart.unreachable_delay = '1h'";
+    for outage in 30..35 {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.apply(&format!("command = 'old'; {job}")).run(60);
+        harness.apply(&format!("command = 'new'; {job}")).run(12);
+        harness.set("a", Condition::Unreachable).run(outage);
+        harness.set("a", Condition::Normal).run(18);
+        assert_eq!(harness.commands(), "new old");
+        harness.run(60);
+        assert_eq!(harness.commands(), "new new");
+    }
+}
+
+#[test]
+fn system_job_does_not_succeed_with_an_unobserved_task() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("kind = 'system'; command = 'a'; {SERVICE}")).run(10);
+    harness.set("b", Condition::Disconnected).run(60);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    harness.set("b", Condition::Unreachable).run(10);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
