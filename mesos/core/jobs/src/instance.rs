@@ -79,6 +79,9 @@ pub(crate) struct Instance {
     /// Whether the agent of a system job's instance takes no new tasks at the moment.
     #[serde(skip)]
     pub(crate) is_on_hold: bool,
+    /// Since when such an instance has been without a task during a rollout.
+    #[serde(skip)]
+    pub(crate) empty_since: Option<Time>,
     /// Whether the next task of a system job's instance would not fit even in the place of its present one.
     #[serde(skip)]
     pub(crate) lacks_room: bool,

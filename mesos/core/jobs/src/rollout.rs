@@ -255,6 +255,7 @@ impl Job {
                     .or_else(|| (0..self.count()).find_map(|index| self.volume_conflict(index, self.spec())))
                     .or_else(|| self.describe_shortage(self.spec(), inventory))
                     .or(failed_task)
+                    .or_else(|| self.describe_unreachable_turn())
                     .or_else(|| self.describe_lack_of_offers(step.now));
                 (format!("made no progress for {timeout}"), cause.or_else(|| self.first_unready_instance()))
             }
@@ -264,6 +265,11 @@ impl Job {
             Some(cause) => format!("version {number} {problem}: {cause}"),
             None => format!("version {number} {problem}"),
         }
+    }
+
+    fn describe_unreachable_turn(&self) -> Option<String> {
+        let (key, _) = self.instances.iter().find(|(_, it)| it.is_updating && it.awaits_missing_task())?;
+        Some(format!("instance {} waits for a task on an unreachable agent", key.index))
     }
 
     fn describe_lack_of_offers(&self, now: Time) -> Option<String> {

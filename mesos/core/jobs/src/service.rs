@@ -51,7 +51,9 @@ impl Job {
         if passes.current.is_paused {
             inventory.poll(drain_lock::POLL_INTERVAL, step);
         }
-        self.watch_new_tasks(&passes, inventory, step);
+        let is_observing = self.watch_new_tasks(&passes, inventory, step);
+        // The count of a system job leaves out the inactive agents, although their new tasks can still fail.
+        let may_finish = has_all_instances && !(is_system && is_observing);
         self.progress.pause_if(passes.current.is_paused, step.now);
         let mut census = self.census(&passes);
         let rollout_before = self.header.rollout.state;
@@ -77,7 +79,7 @@ impl Job {
             if self.updated().all(|(_, it)| pass.has_current_task_that_served(it, pass.observation)) {
                 self.accept_canaries(step);
             }
-        } else if has_all_instances && self.is_rolled_out(pass, &stand_ins) {
+        } else if may_finish && self.is_rolled_out(pass, &stand_ins) {
             self.finish_rollout(step);
         }
     }
@@ -194,9 +196,7 @@ impl Job {
         let has_yet_to_stop = |(key, it): (&Key, &Instance)| {
             extent.standing(*key, it) == Standing::Surplus && !it.tasks.is_empty() && !stand_ins.contains(key)
         };
-        // The count of a system job leaves out a disconnected agent.
-        let is_unobserved = self.tasks().any(|task| task.disconnected_at.is_some());
-        if is_unobserved || self.instances.iter().any(has_yet_to_stop) {
+        if self.instances.iter().any(has_yet_to_stop) {
             return false;
         }
         let is_involved = |(key, it): &(&Key, &Instance)| {

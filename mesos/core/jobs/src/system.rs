@@ -40,10 +40,17 @@ impl Job {
         for instance in self.instances.values_mut() {
             let Some(id) = instance.agent.clone() else { continue };
             let agent = inventory.agent(&id);
-            instance.is_on_hold = agent.is_none_or(|agent| !agent.is_active);
+            let is_inactive = agent.is_none_or(|agent| !agent.is_active);
+            let is_empty = instance.tasks.is_empty() && !instance.awaits_missing_task();
+            // The end of a task can be the first news from an agent that has returned, and the rollout must not miss it.
+            let needs_check = is_inactive && is_empty && self.header.rollout.state.is_active();
+            instance.empty_since = needs_check.then(|| instance.empty_since.unwrap_or(step.now));
+            let may_be_back =
+                instance.empty_since.is_some_and(|since| !inventory.is_current(since, step.now));
+            step.needs_agents |= may_be_back;
+            instance.is_on_hold = is_inactive && !may_be_back;
             let is_excluded = agent.is_some_and(|agent| agent.attributes.group(&spec).is_err());
-            let is_abandoned =
-                instance.is_on_hold && instance.tasks.is_empty() && !instance.awaits_missing_task();
+            let is_abandoned = instance.is_on_hold && is_empty;
             // Adoption can combine the instances of different logs.
             instance.stop(|task| task.agent != id, StopReason::Duplicate, step);
             if is_excluded || is_abandoned || !assigned.insert(id) {

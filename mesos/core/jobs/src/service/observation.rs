@@ -38,9 +38,16 @@ impl Task {
 }
 
 impl Job {
-    pub(super) fn watch_new_tasks(&mut self, passes: &Passes, inventory: &Inventory, step: &mut Step) {
+    /// Returns whether a new task needs more time, or the return of its agent, to pass or fail.
+    pub(super) fn watch_new_tasks(
+        &mut self,
+        passes: &Passes,
+        inventory: &Inventory,
+        step: &mut Step,
+    ) -> bool {
         let is_rolling_out = self.header.rollout.state.is_active();
         let is_stable = self.header.is_revision_stable();
+        let mut is_observing = false;
         for (key, instance) in self.instances.iter_mut() {
             let pass = passes.for_instance(*key);
             let is_canary = is_rolling_out && self.header.canaries.is_some() && !pass.is_baseline;
@@ -51,6 +58,12 @@ impl Job {
                     is_replacing || is_rolling_out && (!is_stable || task.since >= self.rollout_began);
                 let needs_time =
                     is_new && task.disconnected_at.unwrap_or(step.now) < task.since + pass.observation;
+                let is_undecided = if task.is_healthy() {
+                    needs_time
+                } else {
+                    is_new && inventory.is_disconnected(&task.agent)
+                };
+                is_observing |= is_undecided && pass.is_current(task);
                 let is_watched = (needs_time || is_canary) && task.is_healthy() && pass.is_current(task);
                 if !is_watched {
                     task.disconnected_at = None;
@@ -68,5 +81,6 @@ impl Job {
                 step.wake_at(step.now + interval);
             }
         }
+        is_observing
     }
 }

@@ -1,5 +1,6 @@
 //! New tasks whose agent disconnects before they have been healthy for long enough.
 
+use mesos_api::v1::TaskState;
 use mesos_jobs::{Change, RolloutState};
 
 use crate::harness::{Condition, Harness, spec};
@@ -111,4 +112,47 @@ fn system_job_does_not_succeed_with_an_unobserved_task() {
     assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
     harness.set("b", Condition::Unreachable).run(10);
     assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+/// Returns a system job on agents `a` and `b`, whose update has just started a task on one of them.
+fn system_update_at(agent: &str) -> Harness {
+    let job =
+        format!("kind = 'system'; update.stop_first = true; restart.unreachable_delay = '1h'; {SERVICE}");
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("command = 'old'; {job}")).run(60);
+    harness.apply(&format!("command = 'new'; {job}")).run(if agent == "a" { 8 } else { 32 });
+    assert_eq!(harness.commands(), if agent == "a" { "new old" } else { "new new" });
+    harness
+}
+
+#[test]
+fn system_job_does_not_overlook_a_failure_that_a_returning_agent_reports() {
+    for agent in ["a", "b"] {
+        let mut harness = system_update_at(agent);
+        let (commands, task) = (harness.commands(), harness.cluster.tasks_on(agent).remove(0));
+        harness.set(agent, Condition::Disconnected).run(30);
+        harness.set(agent, Condition::Normal).end_task(&task, TaskState::TaskFailed).run(18);
+        assert_eq!(
+            (harness.summary().rollout.state, harness.commands()),
+            (RolloutState::InProgress, commands)
+        );
+        harness.run(60);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+    }
+}
+
+#[test]
+fn deactivation_does_not_shorten_an_observation() {
+    let mut harness = system_update_at("b");
+    harness.set("b", Condition::Deactivated).run(7);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    harness.run(20);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
+fn timeout_names_the_unreachable_instance() {
+    let mut harness = system_update_at("a");
+    harness.set("a", Condition::Unreachable).run(60);
+    assert!(harness.error().contains("instance 0 waits for a task on an unreachable"), "{}", harness.error());
 }
