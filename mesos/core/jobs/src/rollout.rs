@@ -108,6 +108,7 @@ impl Progress {
 enum Failure {
     TooManyFailedTasks,
     NoProgress,
+    NoAgentLeft,
 }
 
 impl Job {
@@ -219,6 +220,12 @@ impl Job {
             && (rollout.failures >= self.spec().update.max_failures || has_given_up())
     }
 
+    pub(crate) fn fail_without_agents(&mut self, inventory: &Inventory, step: &mut Step) {
+        if self.header.rollout.state.is_active() {
+            self.fail_rollout(Failure::NoAgentLeft, inventory, step);
+        }
+    }
+
     fn fail_rollout(&mut self, failure: Failure, inventory: &Inventory, step: &mut Step) {
         let error = self.describe_failure(failure, inventory, step);
         if let Some(cause) = &self.header.rollback_cause {
@@ -248,6 +255,9 @@ impl Job {
         let failed_task = self.header.rollout.failed_task.as_ref().map(FailedTask::describe);
         let (problem, cause) = match failure {
             Failure::TooManyFailedTasks => ("has too many failed tasks".to_owned(), failed_task),
+            Failure::NoAgentLeft => {
+                ("has no healthy task, and no active agent is left".to_owned(), failed_task)
+            }
             Failure::NoProgress => {
                 let timeout = stout::duration::format(self.spec().update.timeout.0);
                 let disconnected = (!step.is_subscribed).then(|| "not connected to the master".to_owned());

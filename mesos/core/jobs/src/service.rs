@@ -80,7 +80,11 @@ impl Job {
                 self.accept_canaries(step);
             }
         } else if may_finish && self.is_rolled_out(pass, &stand_ins) {
-            self.finish_rollout(step);
+            if is_system && self.has_only_failed() {
+                self.fail_without_agents(inventory, step);
+            } else {
+                self.finish_rollout(step);
+            }
         }
     }
 

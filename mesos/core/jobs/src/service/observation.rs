@@ -53,22 +53,29 @@ impl Job {
             let is_canary = is_rolling_out && self.header.canaries.is_some() && !pass.is_baseline;
             let is_replacing =
                 instance.is_updating || instance.tasks.len() > 1 || !instance.moving_from.is_empty();
+            let is_on_hold = instance.is_on_hold;
             for task in instance.tasks_mut() {
                 let is_new =
                     is_replacing || is_rolling_out && (!is_stable || task.since >= self.rollout_began);
                 let needs_time =
                     is_new && task.disconnected_at.unwrap_or(step.now) < task.since + pass.observation;
-                let is_undecided = if task.is_healthy() {
-                    needs_time
-                } else {
-                    is_new && inventory.is_disconnected(&task.agent)
-                };
-                is_observing |= is_undecided && pass.is_current(task);
+                let is_starting = is_new && !task.is_healthy() && pass.is_current(task);
+                // The timeout of a rollout covers only the active agents.
+                if is_on_hold && is_starting {
+                    let deadline = task.since + pass.spec.update.timeout.0;
+                    let awaits_agent = inventory.is_disconnected(&task.agent);
+                    is_observing |= awaits_agent || step.now < deadline;
+                    step.wake_at(deadline);
+                    if awaits_agent && step.is_subscribed {
+                        self.progress = Progress::new(step.now);
+                    }
+                }
                 let is_watched = (needs_time || is_canary) && task.is_healthy() && pass.is_current(task);
                 if !is_watched {
                     task.disconnected_at = None;
                     continue;
                 }
+                is_observing |= needs_time;
                 let is_interrupted = task.watch_connection(inventory, step);
                 // A rollout still times out without a master.
                 if is_interrupted && step.is_subscribed {

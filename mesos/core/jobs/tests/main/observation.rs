@@ -156,3 +156,34 @@ fn timeout_names_the_unreachable_instance() {
     harness.set("a", Condition::Unreachable).run(60);
     assert!(harness.error().contains("instance 0 waits for a task on an unreachable"), "{}", harness.error());
 }
+
+#[test]
+fn version_that_has_only_failed_on_deactivated_agents_does_not_succeed() {
+    for (command, has_predecessor) in [("new", true), ("new", false), ("hang", true)] {
+        let mut harness = Harness::new(&["a"]);
+        if has_predecessor {
+            harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+        }
+        harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}")).run(10);
+        harness.set("a", Condition::Deactivated).run(6);
+        if command == "new" {
+            let task = harness.tasks().remove(0);
+            harness.end_task(&task, TaskState::TaskFailed);
+        }
+        harness.run(60);
+        let outcome = if has_predecessor { RolloutState::RolledBack } else { RolloutState::Failed };
+        assert_eq!(harness.summary().rollout.state, outcome);
+        assert!(harness.error().contains("no active agent is left"), "{}", harness.error());
+    }
+}
+
+#[test]
+fn system_update_does_not_time_out_while_the_agent_of_a_starting_task_is_disconnected() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+    harness.apply(&format!("kind = 'system'; command = 'hang'; {SERVICE}")).run(10);
+    harness.set("a", Condition::Disconnected).run(70);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    harness.set("a", Condition::Normal).run(90);
+    assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
+}
