@@ -10,6 +10,7 @@ use crate::header::Goal;
 use crate::instance::Outcome;
 use crate::inventory::Inventory;
 use crate::job::Job;
+use crate::service::Evidence;
 use crate::step::Step;
 use crate::task::Task;
 
@@ -139,6 +140,7 @@ impl Job {
     /// Forgets the obstacles and failures of the previous definition.
     fn start_over(&mut self, now: Time) {
         self.progress = Progress::new(now);
+        self.evidence = Evidence::None;
         self.shortage.clear();
         let is_service = self.is_service();
         if is_service {
@@ -265,7 +267,7 @@ impl Job {
                     .or_else(|| (0..self.count()).find_map(|index| self.volume_conflict(index, self.spec())))
                     .or_else(|| self.describe_shortage(self.spec(), inventory))
                     .or(failed_task)
-                    .or_else(|| self.describe_unreachable_turn())
+                    .or_else(|| self.describe_blocked_turn())
                     .or_else(|| self.describe_lack_of_offers(step.now));
                 (format!("made no progress for {timeout}"), cause.or_else(|| self.first_unready_instance()))
             }
@@ -277,9 +279,11 @@ impl Job {
         }
     }
 
-    fn describe_unreachable_turn(&self) -> Option<String> {
-        let (key, _) = self.instances.iter().find(|(_, it)| it.is_updating && it.awaits_missing_task())?;
-        Some(format!("instance {} waits for a task on an unreachable agent", key.index))
+    fn describe_blocked_turn(&self) -> Option<String> {
+        let mut updating = self.instances.iter().filter(|(_, instance)| instance.is_updating);
+        let (key, instance) = updating.find(|(_, it)| it.awaits_missing_task() || it.is_on_hold)?;
+        let state = if instance.awaits_missing_task() { "unreachable" } else { "inactive" };
+        Some(format!("instance {} waits for a task on an {state} agent", key.index))
     }
 
     fn describe_lack_of_offers(&self, now: Time) -> Option<String> {

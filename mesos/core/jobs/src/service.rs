@@ -3,6 +3,7 @@
 //! A healthy task is stopped here only if another one has taken its place, or the count no longer includes it.
 //! `stop_first` has the one other case.
 
+mod evidence;
 mod observation;
 mod pass;
 
@@ -16,6 +17,7 @@ use crate::job::{Extent, Job, Standing};
 use crate::rollout::RolloutState;
 use crate::spec::Kind;
 use crate::step::Step;
+pub(crate) use evidence::Evidence;
 use pass::{Decision, Pass, Passes, Stage};
 
 /// How long a task must be healthy for earlier failures to be forgotten.
@@ -70,7 +72,9 @@ impl Job {
             instance.kill_drained(pass.spec.update.drain_delay.0, step);
             pass.set_timers(instance, step);
         }
-        if !is_system {
+        if is_system {
+            self.collect_evidence(pass);
+        } else {
             self.remove_instances(|key| key.index >= pass.spec.count);
         }
         self.finish_moves(step);

@@ -33,15 +33,6 @@ impl Job {
         is_current
     }
 
-    /// Returns whether the change has been tried without success, and no active agent is left to try it again.
-    pub(crate) fn has_only_failed(&self) -> bool {
-        let header = &self.header;
-        let current = || self.tasks().filter(|task| task.is_current(header.current.revision));
-        let is_change = header.goal == Goal::Run && header.rollback_cause.is_none();
-        let was_tried = header.rollout.failures > 0 || current().next().is_some();
-        is_change && was_tried && self.count() == 0 && !current().any(|task| task.is_healthy())
-    }
-
     /// Returns the agents that keep their instances.
     fn review_assignments(&mut self, inventory: &Inventory, step: &mut Step) -> BTreeSet<String> {
         let spec = Arc::clone(self.spec());

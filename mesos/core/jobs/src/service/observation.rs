@@ -62,13 +62,14 @@ impl Job {
                 let is_starting = is_new && !task.is_healthy() && pass.is_current(task);
                 // The timeout of a rollout covers only the active agents.
                 if is_on_hold && is_starting {
-                    let deadline = task.since + pass.spec.update.timeout.0;
-                    let awaits_agent = inventory.is_disconnected(&task.agent);
-                    is_observing |= awaits_agent || step.now < deadline;
-                    step.wake_at(deadline);
-                    if awaits_agent && step.is_subscribed {
+                    if inventory.is_disconnected(&task.agent) && step.is_subscribed {
+                        task.since = step.now;
                         self.progress = Progress::new(step.now);
+                        inventory.poll(POLL_INTERVAL, step);
                     }
+                    let deadline = task.since + pass.spec.update.timeout.0;
+                    is_observing |= step.now < deadline;
+                    step.wake_at(deadline);
                 }
                 let is_watched = (needs_time || is_canary) && task.is_healthy() && pass.is_current(task);
                 if !is_watched {

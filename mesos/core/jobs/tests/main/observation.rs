@@ -187,3 +187,29 @@ fn system_update_does_not_time_out_while_the_agent_of_a_starting_task_is_disconn
     harness.set("a", Condition::Normal).run(90);
     assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
 }
+
+#[test]
+fn system_update_that_loses_its_last_agent_is_judged_by_what_its_tasks_have_shown() {
+    for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+        harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}")).run(10);
+        let task = harness.tasks().remove(0);
+        harness.end_task(&task, TaskState::TaskFailed).run(10);
+        harness.set("a", Condition::Unreachable).run(15);
+        assert_eq!(harness.summary().rollout.state, outcome);
+    }
+}
+
+#[test]
+fn timeout_starts_over_when_a_deactivated_agent_returns() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(&format!("kind = 'system'; command = 'hang'; {SERVICE}")).run(10);
+    harness.set("a", Condition::Disconnected).run(60);
+    harness.set("a", Condition::Deactivated).run(35);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    harness.run(10);
+    harness.end_task("job.0.1", TaskState::TaskKilled).run(10);
+    harness.fail_over(0).run(10);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Failed);
+}
