@@ -120,6 +120,9 @@ pub(crate) struct Task {
     /// Its own ID and those of its members, as far as the master has a request to kill them.
     #[serde(skip)]
     pub(crate) pending_kills: BTreeSet<String>,
+    /// Whether its executor has reported `TASK_KILLING`.
+    #[serde(skip)]
+    pub(crate) is_being_killed: bool,
     /// Why its latest health check failed.
     #[serde(skip)]
     pub(crate) health_error: Option<String>,

@@ -155,6 +155,7 @@ impl Job {
             // The first request may have been lost.
             return Verdict::Kill;
         }
+        task.is_being_killed |= status.state() == TaskState::TaskKilling;
         let dying = (status.state() == TaskState::TaskKilling).then(|| task.clone());
         let phase = task.phase_after(status);
         if phase != task.phase {

@@ -2,14 +2,15 @@
 
 use super::pass::Pass;
 use crate::header::Goal;
+use crate::instance::Instance;
 use crate::job::Job;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Evidence {
-    /// This leader has seen no new task.
+    /// This leader has seen no task start or stop for the change.
     #[default]
     None,
-    /// None of the latest new tasks was healthy.
+    /// None of the latest new tasks was healthy, or an old task was stopped and none has started.
     NotHealthy,
     /// One was healthy when the rollout had this number of failures.
     Healthy { failures: u32 },
@@ -19,7 +20,11 @@ pub(crate) enum Evidence {
 
 impl Job {
     pub(super) fn collect_evidence(&mut self, pass: &Pass) {
-        let current = || self.tasks().filter(|task| pass.is_current(task));
+        if self.evidence == Evidence::None && self.has_begun_new_version(pass) {
+            self.evidence = Evidence::NotHealthy;
+        }
+        // A drain says nothing about the version. A kill by a health check counts as a failure when the task ends.
+        let current = || self.tasks().filter(|task| pass.is_current(task) && !task.is_being_killed);
         if self.evidence == Evidence::Passed || current().next().is_none() {
             return;
         }
@@ -30,6 +35,16 @@ impl Job {
         } else {
             Evidence::NotHealthy
         };
+    }
+
+    /// Returns whether a version that has never worked has a task, or an instance has given up its old task for it.
+    fn has_begun_new_version(&self, pass: &Pass) -> bool {
+        let is_vacated = |instance: &Instance| {
+            let has_just_stopped = instance.tasks.iter().any(|task| task.since >= self.rollout_began);
+            instance.is_updating && !instance.has_running_task() && (has_just_stopped || !instance.is_on_hold)
+        };
+        let has_begun = self.instances.values().any(is_vacated) || self.tasks().any(|it| pass.is_current(it));
+        has_begun && !self.header.is_revision_stable()
     }
 
     /// Returns whether the change has been tried without success, and no active agent is left to try it again.

@@ -1,5 +1,7 @@
 //! New tasks whose agent disconnects before they have been healthy for long enough.
 
+use std::time::Duration;
+
 use mesos_api::v1::TaskState;
 use mesos_jobs::{Change, RolloutState};
 
@@ -212,4 +214,38 @@ fn timeout_starts_over_when_a_deactivated_agent_returns() {
     harness.end_task("job.0.1", TaskState::TaskKilled).run(10);
     harness.fail_over(0).run(10);
     assert_eq!(harness.summary().rollout.state, RolloutState::Failed);
+}
+
+#[test]
+fn drain_of_the_last_agent_does_not_count_against_a_system_update() {
+    for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+        harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}")).run(10);
+        harness.cluster.kill_delay = Duration::from_secs(5);
+        harness.set("a", Condition::Deactivated).cluster.begin_drain("a");
+        harness.run(20);
+        assert_eq!(harness.summary().rollout.state, outcome);
+    }
+}
+
+#[test]
+fn broken_system_update_is_rolled_back_whenever_its_last_agent_is_deactivated() {
+    for moment in 2..20 {
+        for has_failover in [false, true] {
+            let mut harness = Harness::new(&["a"]);
+            harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+            harness.cluster.kill_delay = Duration::from_secs(10);
+            harness.apply(&format!("kind = 'system'; command = 'hang'; {SERVICE}")).run(moment);
+            harness.set("a", Condition::Deactivated);
+            if has_failover {
+                harness.fail_over(0);
+            }
+            harness.run(90);
+            let state = harness.summary().rollout.state;
+            assert_eq!(state, RolloutState::RolledBack, "after {moment} s, failover: {has_failover}");
+            harness.set("a", Condition::Normal).run(60);
+            assert_eq!(harness.commands(), "old");
+        }
+    }
 }

@@ -309,6 +309,14 @@ impl Model {
         }
     }
 
+    /// Kills an agent's tasks as a drain does. They end after `kill_delay`, which must not be zero.
+    pub(crate) fn begin_drain(&mut self, agent: &str) {
+        for id in self.tasks_on(agent) {
+            self.kill(&id);
+            self.send_status(&id, agent, TaskState::TaskKilling, None);
+        }
+    }
+
     /// Ends an agent's tasks without any update, as when its machine is destroyed.
     pub(crate) fn destroy_tasks(&mut self, agent: &str) {
         for id in self.tasks_on(agent) {
