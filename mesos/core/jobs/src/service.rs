@@ -53,9 +53,7 @@ impl Job {
         if passes.current.is_paused {
             inventory.poll(drain_lock::POLL_INTERVAL, step);
         }
-        let is_observing = self.watch_new_tasks(&passes, inventory, step);
-        // The count of a system job leaves out the inactive agents, although their new tasks can still fail.
-        let may_finish = has_all_instances && !(is_system && is_observing);
+        let mut is_observing = self.watch_new_tasks(&passes, inventory, step);
         self.progress.pause_if(passes.current.is_paused, step.now);
         let mut census = self.census(&passes);
         let rollout_before = self.header.rollout.state;
@@ -63,8 +61,11 @@ impl Job {
         if self.header.rollout.state != rollout_before {
             // A rollback has another version.
             passes = Passes::new(self, inventory, step);
+            is_observing = self.watch_new_tasks(&passes, inventory, step);
             census = self.census(&passes);
         }
+        // The count of a system job leaves out the inactive agents, although their new tasks can still fail.
+        let may_finish = has_all_instances && !(is_system && is_observing);
         self.update_instances(&passes, census, step);
         let pass = &passes.current;
         let stand_ins = self.scale_down(pass, step);
