@@ -161,6 +161,12 @@ impl ServerProcess {
         read.after(cx.node().clock(), timeout, |_| Future::ready(()))
     }
 
+    pub(crate) fn end_wait_for_drain_lock(&mut self, requested_at: Time) {
+        if let Role::Leader(leader) = &mut self.role {
+            leader.scheduler.end_wait_for_drain_lock(requested_at);
+        }
+    }
+
     /// Returns what was awaited, and a future that completes when the end of the wait is durable.
     pub(crate) fn stop_waiting(
         &mut self,

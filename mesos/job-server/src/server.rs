@@ -151,12 +151,19 @@ impl Server {
 
     /// Returns when the leader knows whether a drain holds the master's lock, or has tried to find out.
     pub(crate) async fn read_agents_for_drain(&self, agents: Vec<String>) {
-        let request = move |jobs: &mut Scheduler, now| jobs.request_agents_for_drain(&agents, now);
         // If the leader stops meanwhile, the verdict says so.
-        let _ = self
-            .pid
-            .ask_future(move |server, cx| server.read_agents(cx, DRAIN_AGENTS_TIMEOUT, request))
-            .await;
+        let request = self.pid.ask(move |server, cx| {
+            let mut requested_at = None;
+            let read = server.read_agents(cx, DRAIN_AGENTS_TIMEOUT, |jobs, now| {
+                requested_at = jobs.request_agents_for_drain(&agents, now).then_some(now);
+                requested_at.is_some()
+            });
+            requested_at.map(|time| (time, read))
+        });
+        if let Ok(Some((requested_at, read))) = request.await {
+            let _ = read.await;
+            let _ = self.pid.ask(move |server, _| server.end_wait_for_drain_lock(requested_at)).await;
+        }
     }
 
     /// Ends the wait for absent agents, and returns what was awaited once a quorum has stored that.

@@ -37,4 +37,9 @@ impl Scheduler {
         }
         is_needed
     }
+
+    /// Ends the wait for the request that was made at this time. Until it has a response, the lock counts as held.
+    pub fn end_wait_for_drain_lock(&mut self, requested_at: Time) {
+        self.inventory.record_drain_check(requested_at);
+    }
 }

@@ -110,6 +110,8 @@ pub(crate) struct Inventory {
     /// Whether the master's registry was restored a moment ago.
     may_lack_agents: bool,
     is_drain_locked: bool,
+    /// When the latest drain that has received its verdict asked for it.
+    drain_checked_at: Option<Time>,
     /// Whether the operator has decided not to wait for the absent agents.
     are_absent_agents_given_up: bool,
     /// A request waits for a list of agents from this time or later.
@@ -175,7 +177,6 @@ impl Inventory {
 
     pub(crate) fn record_error(&mut self, error: InventoryError) {
         self.error = Some(error);
-        self.is_drain_locked = false;
     }
 
     pub(crate) fn record_agents(
@@ -365,8 +366,14 @@ impl Inventory {
         self.may_lack_agents
     }
 
+    pub(crate) fn record_drain_check(&mut self, asked_at: Time) {
+        self.drain_checked_at = self.drain_checked_at.max(Some(asked_at));
+    }
+
+    /// Returns whether a drain holds the master's lock, or may do so because the master has not responded since its check.
     pub(crate) fn is_drain_locked(&self) -> bool {
-        self.is_drain_locked
+        let is_unknown = self.read_at < self.drain_checked_at;
+        (self.is_drain_locked || is_unknown) && !self.is_unsupported()
     }
 
     pub(crate) fn give_up_absent_agents(&mut self) {

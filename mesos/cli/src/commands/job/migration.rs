@@ -104,11 +104,17 @@ impl Affected {
     }
 
     /// Returns the services that killing the agents' tasks now would interrupt.
-    pub(crate) async fn interruptions(&self) -> Result<Vec<Interruption>> {
+    pub(crate) async fn interruptions(&mut self) -> Result<Vec<Interruption>> {
         let all = [self.agents.as_slice(), &self.draining].concat();
         let mut found = match self.verdict(&all).await? {
             Some(verdict) => verdict.interruptions,
-            None => self.jobs.iter().filter_map(|job| job.interruption(&all)).collect(),
+            None => {
+                // A verdict on a part of the agents still makes the server notice the drain lock.
+                if !self.verdicts().await?.is_empty() {
+                    self.refresh().await?;
+                }
+                self.jobs.iter().filter_map(|job| job.interruption(&all)).collect()
+            }
         };
         if !self.draining.is_empty() {
             found.retain(|interruption| self.has_running_instance(&interruption.job));

@@ -36,7 +36,7 @@ pub(super) async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> a
         ));
     }
     let jobs = JobSearch::new(master, agents, args);
-    let Some(affected) = jobs.with_tasks().await? else {
+    let Some(mut affected) = jobs.with_tasks().await? else {
         if args.migrate {
             // This fails if the migration would need a job server that is down.
             jobs.without_tasks().await?;
@@ -100,7 +100,7 @@ async fn acquire_lock(master: &Api, jobs: &JobSearch<'_>) -> anyhow::Result<Opti
 
 /// Returns the services that a drain would interrupt now, and whether a job on the agents has a limit.
 async fn interruptions(jobs: &JobSearch<'_>) -> anyhow::Result<(Vec<Interruption>, bool)> {
-    let Some(affected) = jobs.with_tasks().await? else { return Ok((Vec::new(), false)) };
+    let Some(mut affected) = jobs.with_tasks().await? else { return Ok((Vec::new(), false)) };
     Ok((affected.interruptions().await?, affected.has_minimum()))
 }
 

@@ -80,3 +80,23 @@ fn frequent_drains_prevent_neither_an_update_nor_its_rollback() {
         assert_eq!(harness.summary().rollout.state, outcome);
     }
 }
+
+#[test]
+fn lock_counts_as_held_while_it_cannot_be_read() {
+    for fails_at_once in [false, true] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.apply("command = 'a'; count = 3; update.min_healthy = 1").run(60);
+        harness.cluster.fails_inventory = fails_at_once;
+        let requested_at = harness.now();
+        check_under_lock(&mut harness);
+        harness.scheduler.end_wait_for_drain_lock(requested_at);
+        harness.cluster.fails_inventory = true;
+        harness.change(Change::Scale { count: 1 }).run(30);
+        assert_eq!(harness.tasks().len(), 3);
+
+        harness.cluster.fails_inventory = false;
+        harness.cluster.is_drain_locked = false;
+        harness.run(20);
+        assert_eq!((harness.summary().rollout.state, harness.tasks().len()), (RolloutState::Succeeded, 1));
+    }
+}

@@ -142,6 +142,8 @@ pub(crate) struct Model {
     pub(crate) unpullable_commands: BTreeSet<String>,
     /// Whether the master lacks the inventory, like Apache Mesos.
     pub(crate) lacks_inventory: bool,
+    /// Whether requests for the inventory fail, although the subscription works.
+    pub(crate) fails_inventory: bool,
     /// Whether the master lists no framework, as a new one that has not heard of any task.
     pub(crate) is_framework_hidden: bool,
     /// The features that each agent lacks.
@@ -541,7 +543,7 @@ impl Model {
 
     pub(super) fn send_inventory(&mut self, scope: Scope) {
         self.inventory_requests.push(scope);
-        let response = if self.is_down {
+        let response = if self.is_down || self.fails_inventory {
             Err(InventoryError::Unavailable("no master".to_owned()))
         } else if self.lacks_inventory {
             Err(InventoryError::Unsupported("404".to_owned()))
