@@ -307,7 +307,7 @@ fn describe_phase(task: &Task, standing: Standing) -> (InstanceState, Reason) {
             (InstanceState::Running, Reason::normal("kept until the instances below the count are healthy"))
         }
         Phase::Healthy if standing == Standing::OnHold => {
-            (InstanceState::Running, Reason::normal("its agent takes no new tasks, so it keeps this task"))
+            (InstanceState::Running, Reason::normal("its agent takes no new tasks, so it is not updated"))
         }
         Phase::Healthy if task.has_outdated_files => {
             (InstanceState::Running, Reason::normal("it will be replaced, because its files have changed"))
