@@ -258,7 +258,10 @@ impl Job {
         let (problem, cause) = match failure {
             Failure::TooManyFailedTasks => ("has too many failed tasks".to_owned(), failed_task),
             Failure::NoAgentLeft => {
-                ("has no healthy task, and no active agent is left".to_owned(), failed_task)
+                let cause = failed_task.unwrap_or_else(|| {
+                    "its agents were deactivated or lost during the rollout; see 'mesos agents'".to_owned()
+                });
+                ("has no healthy task, and no active agent is left".to_owned(), Some(cause))
             }
             Failure::NoProgress => {
                 let timeout = stout::duration::format(self.spec().update.timeout.0);

@@ -74,7 +74,7 @@ impl Job {
             pass.set_timers(instance, step);
         }
         if is_system {
-            self.collect_evidence(pass);
+            self.collect_evidence(pass, inventory);
         } else {
             self.remove_instances(|key| key.index >= pass.spec.count);
         }

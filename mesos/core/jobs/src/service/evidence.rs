@@ -3,6 +3,7 @@
 use super::pass::Pass;
 use crate::header::Goal;
 use crate::instance::Instance;
+use crate::inventory::Inventory;
 use crate::job::Job;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -19,32 +20,42 @@ pub(crate) enum Evidence {
 }
 
 impl Job {
-    pub(super) fn collect_evidence(&mut self, pass: &Pass) {
-        if self.evidence == Evidence::None && self.has_begun_new_version(pass) {
-            self.evidence = Evidence::NotHealthy;
-        }
-        // A drain says nothing about the version. A kill by a health check counts as a failure when the task ends.
-        let current = || self.tasks().filter(|task| pass.is_current(task) && !task.is_being_killed);
-        if self.evidence == Evidence::Passed || current().next().is_none() {
+    pub(super) fn collect_evidence(&mut self, pass: &Pass, inventory: &Inventory) {
+        if self.evidence == Evidence::Passed {
             return;
         }
+        let has_begun = !self.header.is_revision_stable()
+            && self.matching_instances(inventory).any(|instance| self.has_begun_at(instance, pass));
+        let current = || {
+            let tasks = self.matching_instances(inventory).flat_map(|instance| &instance.tasks);
+            // A drain says nothing about the version. A kill by a health check counts as a failure when the task ends.
+            tasks.filter(|task| pass.is_current(task) && !task.is_being_killed)
+        };
         self.evidence = if current().any(|task| task.has_served_for(pass.observation, pass.now)) {
             Evidence::Passed
         } else if current().any(|task| task.is_healthy()) {
             Evidence::Healthy { failures: self.header.rollout.failures }
-        } else {
+        } else if current().next().is_some() || has_begun && self.evidence == Evidence::None {
             Evidence::NotHealthy
+        } else {
+            self.evidence
         };
     }
 
-    /// Returns whether a version that has never worked has a task, or an instance has given up its old task for it.
-    fn has_begun_new_version(&self, pass: &Pass) -> bool {
-        let is_vacated = |instance: &Instance| {
-            let has_just_stopped = instance.tasks.iter().any(|task| task.since >= self.rollout_began);
-            instance.is_updating && !instance.has_running_task() && (has_just_stopped || !instance.is_on_hold)
-        };
-        let has_begun = self.instances.values().any(is_vacated) || self.tasks().any(|it| pass.is_current(it));
-        has_begun && !self.header.is_revision_stable()
+    /// Omits the instances that the version's placement removes, which say nothing about it.
+    fn matching_instances(&self, inventory: &Inventory) -> impl Iterator<Item = &Instance> {
+        let matches =
+            |id: &str| inventory.agent(id).is_none_or(|it| it.attributes.group(self.spec()).is_ok());
+        self.instances.values().filter(move |instance| instance.agent.as_deref().is_some_and(matches))
+    }
+
+    /// Returns whether an instance has a new task, or has given up its old task for one.
+    fn has_begun_at(&self, instance: &Instance, pass: &Pass) -> bool {
+        let has_just_stopped = instance.tasks.iter().any(|task| task.since >= self.rollout_began);
+        let is_vacated = instance.is_updating
+            && !instance.has_running_task()
+            && (has_just_stopped || !instance.is_on_hold);
+        is_vacated || instance.tasks.iter().any(|task| pass.is_current(task))
     }
 
     /// Returns whether the change has been tried without success, and no active agent is left to try it again.

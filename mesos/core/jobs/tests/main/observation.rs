@@ -249,3 +249,19 @@ fn broken_system_update_is_rolled_back_whenever_its_last_agent_is_deactivated() 
         }
     }
 }
+
+#[test]
+fn system_job_can_be_confined_to_agents_that_do_not_exist_yet() {
+    for command in ["hang", "new"] {
+        for moment in 0..15 {
+            let mut harness = Harness::new(&["a", "b"]);
+            harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+            harness.cluster.kill_delay = Duration::from_secs(3);
+            let job = format!("kind = 'system'; command = '{command}'; {SERVICE}");
+            harness.apply(&job).run(moment);
+            harness.apply(&format!("{job}; placement.attributes.zone = 'c'")).run(60);
+            let outcome = (harness.summary().rollout.state, harness.tasks().len());
+            assert_eq!(outcome, (RolloutState::Succeeded, 0), "{command}, after {moment} s");
+        }
+    }
+}
