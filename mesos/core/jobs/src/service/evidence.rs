@@ -1,10 +1,12 @@
 //! What the new tasks of a system job have shown. It decides a rollout that has no active agent left.
 
 use super::pass::Pass;
+use crate::events::EventKind;
 use crate::header::Goal;
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::Job;
+use crate::task::{Phase, Task};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Evidence {
@@ -19,6 +21,48 @@ pub(crate) enum Evidence {
     Passed,
 }
 
+/// What one new task shows at the moment. A later variant takes precedence.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Finding {
+    /// This is news only to a leader that has just taken over.
+    KilledWhileHealthy,
+    NotHealthy,
+    Healthy,
+    Passed,
+}
+
+impl Instance {
+    fn best_finding(&self, pass: &Pass) -> Option<Finding> {
+        self.tasks
+            .iter()
+            .filter(|task| pass.is_current(task))
+            .filter_map(|task| self.finding(task, pass))
+            .max()
+    }
+
+    fn finding(&self, task: &Task, pass: &Pass) -> Option<Finding> {
+        if self.was_killed_while_healthy(task) {
+            Some(Finding::KilledWhileHealthy)
+        } else if task.is_being_killed {
+            // A drain says nothing about the version. A kill by a health check counts as a failure when the task ends.
+            None
+        } else if task.has_served_for(pass.observation, pass.now) {
+            Some(Finding::Passed)
+        } else if task.is_healthy() {
+            Some(Finding::Healthy)
+        } else {
+            Some(Finding::NotHealthy)
+        }
+    }
+
+    /// Uses only stored data: `TASK_KILLING` is the one update that makes a task unhealthy without an event.
+    fn was_killed_while_healthy(&self, task: &Task) -> bool {
+        let latest_event =
+            || self.events.iter().rfind(|event| *event.task == task.id).map(|event| event.kind);
+        task.phase == Phase::Unhealthy && latest_event() == Some(EventKind::Healthy)
+    }
+}
+
 impl Job {
     pub(super) fn collect_evidence(&mut self, pass: &Pass, inventory: &Inventory) {
         if self.evidence == Evidence::Passed {
@@ -26,19 +70,15 @@ impl Job {
         }
         let has_begun = !self.header.is_revision_stable()
             && self.matching_instances(inventory).any(|instance| self.has_begun_at(instance, pass));
-        let current = || {
-            let tasks = self.matching_instances(inventory).flat_map(|instance| &instance.tasks);
-            // A drain says nothing about the version. A kill by a health check counts as a failure when the task ends.
-            tasks.filter(|task| pass.is_current(task) && !task.is_being_killed)
-        };
-        self.evidence = if current().any(|task| task.has_served_for(pass.observation, pass.now)) {
-            Evidence::Passed
-        } else if current().any(|task| task.is_healthy()) {
-            Evidence::Healthy { failures: self.header.rollout.failures }
-        } else if current().next().is_some() || has_begun && self.evidence == Evidence::None {
-            Evidence::NotHealthy
-        } else {
-            self.evidence
+        let best =
+            self.matching_instances(inventory).filter_map(|instance| instance.best_finding(pass)).max();
+        let healthy = Evidence::Healthy { failures: self.header.rollout.failures };
+        self.evidence = match (best, self.evidence) {
+            (Some(Finding::Passed), _) => Evidence::Passed,
+            (Some(Finding::Healthy), _) | (Some(Finding::KilledWhileHealthy), Evidence::None) => healthy,
+            (Some(Finding::NotHealthy), _) => Evidence::NotHealthy,
+            (_, Evidence::None) if has_begun => Evidence::NotHealthy,
+            (_, earlier) => earlier,
         };
     }
 

@@ -265,3 +265,42 @@ fn system_job_can_be_confined_to_agents_that_do_not_exist_yet() {
         }
     }
 }
+
+#[test]
+fn failover_during_the_drain_of_the_last_agent_does_not_change_the_outcome() {
+    for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
+        for moment in 0..5 {
+            for downtime in [0, 30] {
+                let mut harness = Harness::new(&["a"]);
+                harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+                harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}")).run(10);
+                harness.cluster.kill_delay = Duration::from_secs(5);
+                harness.set("a", Condition::Deactivated).cluster.begin_drain("a");
+                harness.run(moment);
+                harness.fail_over(downtime).run(60);
+                let state = harness.summary().rollout.state;
+                assert_eq!(state, outcome, "{command}, after {moment} s, down for {downtime} s");
+            }
+        }
+    }
+}
+
+#[test]
+fn system_job_can_be_confined_by_a_new_leader_that_reads_the_agents_late() {
+    for command in ["hang", "new"] {
+        for moment in 0..15 {
+            let mut harness = Harness::new(&["a", "b"]);
+            harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+            harness.cluster.kill_delay = Duration::from_secs(3);
+            let job = format!("kind = 'system'; command = '{command}'; {SERVICE}");
+            harness.apply(&job).run(moment);
+            harness.cluster.fails_inventory = true;
+            harness.apply(&format!("{job}; placement.attributes.zone = 'c'")).run(1);
+            harness.fail_over(0).run(3);
+            harness.cluster.fails_inventory = false;
+            harness.run(60);
+            let outcome = (harness.summary().rollout.state, harness.tasks().len());
+            assert_eq!(outcome, (RolloutState::Succeeded, 0), "{command}, after {moment} s");
+        }
+    }
+}
