@@ -10,6 +10,7 @@ use crate::digests::Digests;
 use crate::instance::Key;
 use crate::rollout::{Rollout, RolloutState};
 use crate::run::{Parameters, Run};
+use crate::service::Evidence;
 use crate::spec::{Spec, is_default};
 
 /// The number of earlier versions that are kept, besides those in use.
@@ -68,6 +69,9 @@ pub(crate) struct Header {
     /// Whether no task of the service worked when the rollout began.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) was_down: bool,
+    /// What the new tasks of a system job have shown during the rollout.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) evidence: Evidence,
     /// The listed runs that were started with `mesos job run`, by number.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) requested_runs: BTreeMap<u64, Parameters>,

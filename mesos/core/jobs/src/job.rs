@@ -13,7 +13,6 @@ use crate::instances::Instances;
 use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
-use crate::service::Evidence;
 use crate::shortage::Shortage;
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
@@ -27,7 +26,6 @@ pub(crate) struct Job {
     /// When the job must advance next.
     pub(crate) due: Time,
     pub(crate) progress: Progress,
-    pub(crate) evidence: Evidence,
     /// When the rollout began, or this leader took over.
     pub(crate) rollout_began: Time,
     /// How long the tasks must stay healthy if the service was degraded when the rollout began.

@@ -140,7 +140,7 @@ impl Job {
     /// Forgets the obstacles and failures of the previous definition.
     fn start_over(&mut self, now: Time) {
         self.progress = Progress::new(now);
-        self.evidence = Evidence::None;
+        self.header.edit().evidence = Evidence::None;
         self.shortage.clear();
         let is_service = self.is_service();
         if is_service {

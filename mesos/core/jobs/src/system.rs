@@ -51,9 +51,9 @@ impl Job {
             step.needs_agents |= may_be_back;
             instance.is_on_hold = is_inactive && !may_be_back;
             let is_excluded = agent.is_some_and(|agent| agent.attributes.group(&spec).is_err());
-            if is_excluded && self.evidence == Evidence::NotHealthy {
+            if is_excluded && self.header.evidence == Evidence::NotHealthy {
                 // A new leader may have taken it from this instance, before it knew the agent's attributes.
-                self.evidence = Evidence::None;
+                self.header.edit().evidence = Evidence::None;
             }
             let is_abandoned = instance.is_on_hold && is_empty;
             // Adoption can combine the instances of different logs.

@@ -90,6 +90,9 @@ pub(crate) struct StoredTask {
     /// Whether it runs on reserved CPUs or memory, to which quotas do not apply.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_reserved: bool,
+    /// Whether its executor has reported `TASK_KILLING` although the job server was not stopping it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_being_killed: bool,
     /// Whether it must move to another agent.
     pub(crate) is_evicted: bool,
     pub(crate) phase: Phase,
@@ -120,9 +123,6 @@ pub(crate) struct Task {
     /// Its own ID and those of its members, as far as the master has a request to kill them.
     #[serde(skip)]
     pub(crate) pending_kills: BTreeSet<String>,
-    /// Whether its executor has reported `TASK_KILLING`.
-    #[serde(skip)]
-    pub(crate) is_being_killed: bool,
     /// Why its latest health check failed.
     #[serde(skip)]
     pub(crate) health_error: Option<String>,

@@ -155,7 +155,9 @@ impl Job {
             // The first request may have been lost.
             return Verdict::Kill;
         }
-        task.is_being_killed |= status.state() == TaskState::TaskKilling;
+        if status.state() == TaskState::TaskKilling && !task.is_being_killed && !task.is_stopping() {
+            task.edit().is_being_killed = true;
+        }
         let dying = (status.state() == TaskState::TaskKilling).then(|| task.clone());
         let phase = task.phase_after(status);
         if phase != task.phase {

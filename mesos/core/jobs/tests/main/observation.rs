@@ -304,3 +304,65 @@ fn system_job_can_be_confined_by_a_new_leader_that_reads_the_agents_late() {
         }
     }
 }
+
+#[derive(Clone, Copy, Debug)]
+enum Fate {
+    Drained,
+    DrainedWhileUnhealthy,
+    CrashesWhileDeactivated,
+}
+
+/// Returns how a system update ends if its two new tasks meet these fates, three seconds apart.
+fn outcome_of(fates: [Fate; 2], failover_at: Option<usize>) -> RolloutState {
+    let job = |command| {
+        format!(
+            "kind = 'system'; command = '{command}'; health.command = 'a'; update.parallel = 2; {SERVICE}"
+        )
+    };
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&job("old")).run(30);
+    harness.apply(&job("new")).run(8);
+    assert_eq!((harness.commands(), harness.placement()), ("new new".to_owned(), "a b".to_owned()));
+    harness.cluster.kill_delay = Duration::from_secs(8);
+    let tasks = harness.tasks();
+    for second in 0..14 {
+        if let 0 | 3 = second {
+            let index = second / 3;
+            let (agent, task) = (["a", "b"][index], &tasks[index]);
+            harness.set(agent, Condition::Deactivated);
+            match fates[index] {
+                Fate::Drained => harness.cluster.begin_drain(agent),
+                Fate::DrainedWhileUnhealthy => {
+                    harness.cluster.set_lapsing(task, true);
+                    harness.run(1);
+                    harness.cluster.begin_drain(agent);
+                }
+                Fate::CrashesWhileDeactivated => harness.cluster.end_task(task, TaskState::TaskFailed, None),
+            }
+        }
+        harness.run(1);
+        if failover_at == Some(second) {
+            harness.fail_over(0);
+        }
+    }
+    harness.run(20);
+    harness.summary().rollout.state
+}
+
+#[test]
+fn last_new_task_decides_a_system_update_whenever_the_leader_changes() {
+    let outcomes = [
+        (Fate::Drained, RolloutState::Succeeded),
+        (Fate::DrainedWhileUnhealthy, RolloutState::RolledBack),
+        (Fate::CrashesWhileDeactivated, RolloutState::RolledBack),
+    ];
+    for (first, _) in outcomes {
+        for (last, expected) in outcomes {
+            for failover_at in [None].into_iter().chain((0..14).map(Some)) {
+                let outcome = outcome_of([first, last], failover_at);
+                assert_eq!(outcome, expected, "{first:?}, then {last:?}, failover: {failover_at:?}");
+            }
+        }
+    }
+}

@@ -29,13 +29,18 @@ impl Model {
         }
         for id in Vec::from_iter(self.tasks.keys().cloned()) {
             let is_lapsing = self.fails_checks(&self.tasks[&id].info);
-            let task = self.tasks.get_mut(&id).unwrap();
-            let (agent, state) = (task.info.agent_id.value.clone(), task.state());
-            if std::mem::replace(&mut task.is_lapsing, is_lapsing) != is_lapsing
-                && self.condition(&agent).is_registered()
-            {
-                self.send_status(&id, &agent, state, None);
-            }
+            self.set_lapsing(&id, is_lapsing);
+        }
+    }
+
+    /// Makes one task fail or pass its checks.
+    pub(crate) fn set_lapsing(&mut self, id: &str, is_lapsing: bool) {
+        let task = self.tasks.get_mut(id).unwrap();
+        let (agent, state) = (task.info.agent_id.value.clone(), task.state());
+        if std::mem::replace(&mut task.is_lapsing, is_lapsing) != is_lapsing
+            && self.condition(&agent).is_registered()
+        {
+            self.send_status(id, &agent, state, None);
         }
     }
 
