@@ -11,7 +11,6 @@ use crate::header::Goal;
 use crate::instance::{Key, Wait};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::service::Evidence;
 use crate::step::Step;
 
 /// How long a new agent can go unnoticed.
@@ -51,10 +50,6 @@ impl Job {
             step.needs_agents |= may_be_back;
             instance.is_on_hold = is_inactive && !may_be_back;
             let is_excluded = agent.is_some_and(|agent| agent.attributes.group(&spec).is_err());
-            if is_excluded && self.header.evidence == Evidence::NotHealthy {
-                // A new leader may have taken it from this instance, before it knew the agent's attributes.
-                self.header.edit().evidence = Evidence::None;
-            }
             let is_abandoned = instance.is_on_hold && is_empty;
             // Adoption can combine the instances of different logs.
             instance.stop(|task| task.agent != id, StopReason::Duplicate, step);

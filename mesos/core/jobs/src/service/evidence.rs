@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::pass::Pass;
+use crate::fit::Attributes;
 use crate::header::Goal;
 use crate::instance::Instance;
 use crate::inventory::Inventory;
@@ -58,11 +59,18 @@ impl Job {
             && header.rollout.state != RolloutState::Succeeded
     }
 
-    /// Omits the instances that the version's placement removes, which say nothing about it.
     fn matching_instances(&self, inventory: &Inventory) -> impl Iterator<Item = &Instance> {
-        let matches =
-            |id: &str| inventory.agent(id).is_none_or(|it| it.attributes.group(self.spec()).is_ok());
-        self.instances.values().filter(move |instance| instance.agent.as_deref().is_some_and(matches))
+        self.instances.values().filter(|instance| self.is_known_to_match(instance, inventory))
+    }
+
+    /// An instance that the version's placement removes says nothing about the version. Stored evidence is never
+    /// withdrawn, so an agent whose attributes are unknown counts only if the placement accepts every agent.
+    fn is_known_to_match(&self, instance: &Instance, inventory: &Inventory) -> bool {
+        let Some(id) = &instance.agent else { return false };
+        match inventory.agent(id) {
+            Some(agent) => agent.attributes.group(self.spec()).is_ok(),
+            None => Attributes::default().group(self.spec()).is_ok(),
+        }
     }
 
     /// Returns whether an instance has a new task, or has given up its old task for one.

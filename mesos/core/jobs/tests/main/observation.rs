@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use mesos_api::v1::TaskState;
 use mesos_jobs::{Change, RolloutState};
+use mesos_resources::Resources;
 
 use crate::harness::{Condition, Harness, spec};
 
@@ -363,6 +364,52 @@ fn last_new_task_decides_a_system_update_whenever_the_leader_changes() {
                 let outcome = outcome_of([first, last], failover_at);
                 assert_eq!(outcome, expected, "{first:?}, then {last:?}, failover: {failover_at:?}");
             }
+        }
+    }
+}
+
+#[test]
+fn return_of_an_excluded_agent_does_not_change_the_outcome() {
+    let job = "kind = 'system'; restart.unreachable_delay = '1h'; update.healthy_for = '20s'";
+    let outcomes = [
+        // The old task is still stopping.
+        ("hang", 8, RolloutState::RolledBack),
+        ("hang", 20, RolloutState::RolledBack),
+        ("new", 20, RolloutState::Succeeded),
+    ];
+    for (command, moment, outcome) in outcomes {
+        for has_failover in [false, true] {
+            let mut harness = Harness::new(&["a1", "b"]);
+            harness.apply(&format!("command = 'old'; {job}")).run(60);
+            // This agent has no room, and keeps the rollout open until it is deactivated.
+            harness.cluster.agents.insert("a2".to_owned(), Resources::parse("mem:1", "*").unwrap());
+            harness.set("b", Condition::Unreachable).run(10);
+            harness.cluster.kill_delay = Duration::from_secs(10);
+            harness.apply(&format!("command = '{command}'; placement.attributes.zone = 'a'; {job}"));
+            harness.run(moment);
+            harness.set("a1", Condition::Deactivated).cluster.begin_drain("a1");
+            harness.run(12);
+            if has_failover {
+                harness.fail_over(0);
+            }
+            harness.set("b", Condition::Normal).run(6);
+            assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+            harness.set("a2", Condition::Deactivated).run(90);
+            let state = harness.summary().rollout.state;
+            assert_eq!(state, outcome, "{command}, after {moment} s, failover: {has_failover}");
+        }
+    }
+}
+
+#[test]
+fn loss_of_the_last_agent_while_no_server_leads_does_not_change_the_outcome() {
+    for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
+        for placement in ["", "; placement.attributes.zone = 'a'"] {
+            let mut harness = Harness::new(&["a"]);
+            harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+            harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}{placement}")).run(10);
+            harness.set("a", Condition::Unreachable).fail_over(30).run(60);
+            assert_eq!(harness.summary().rollout.state, outcome, "{command}{placement}");
         }
     }
 }
