@@ -399,6 +399,14 @@ impl Inventory {
         is_listed && !self.is_unsupported()
     }
 
+    /// Returns whether an agent is disconnected, and the master has not given it up yet.
+    pub(crate) fn is_expected_back(&self, id: &str) -> bool {
+        match self.agent(id) {
+            Some(agent) => agent.is_disconnected,
+            None => self.absent_agents.get(id).is_some_and(|agent| agent.state == State::Expected),
+        }
+    }
+
     /// Returns an agent's hostname, or its ID if it is not registered.
     pub(crate) fn hostname<'a>(&'a self, id: &'a str) -> &'a str {
         self.agent(id).map_or(id, |agent| &agent.hostname)

@@ -1,6 +1,7 @@
 //! The progress and outcome of a change to a job.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use stout::Time;
@@ -93,6 +94,11 @@ pub(crate) struct Progress {
 impl Progress {
     pub(crate) fn new(now: Time) -> Self {
         Self { ready: 0, since: now, paused_at: None }
+    }
+
+    /// Returns when the rollout times out without further progress.
+    pub(crate) fn deadline(&self, timeout: Duration) -> Time {
+        self.since + timeout
     }
 
     /// Pauses or resumes the timeout.
@@ -189,7 +195,7 @@ impl Job {
             self.progress = Progress { ready, since: step.now, ..self.progress };
         }
         let update = &self.spec().update;
-        let mut deadline = self.progress.since + update.timeout.0;
+        let mut deadline = self.progress.deadline(update.timeout.0);
         if deadline <= step.now && self.count_healthy_updated_instances() > ready as usize {
             // A task that has got its room at the last moment is about to be ready.
             deadline += update.healthy_for.0;

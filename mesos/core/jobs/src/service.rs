@@ -85,8 +85,8 @@ impl Job {
                 self.accept_canaries(step);
             }
         } else if may_finish && self.is_rolled_out(pass, &stand_ins) {
-            if is_system && self.has_only_failed() {
-                self.fail_without_agents(inventory, step);
+            if is_system && self.count() == 0 && self.is_undecided_change() {
+                self.conclude_without_agents(inventory, step);
             } else {
                 self.finish_rollout(step);
             }

@@ -1,6 +1,7 @@
 //! What the new tasks of a system job have shown. It decides a rollout that has no active agent left.
 
 use serde::{Deserialize, Serialize};
+use stout::Time;
 
 use super::pass::Pass;
 use crate::fit::Attributes;
@@ -8,7 +9,9 @@ use crate::header::Goal;
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::rollout::RolloutState;
+use crate::rollout::{Progress, RolloutState};
+use crate::step::Step;
+use crate::task::Task;
 
 /// The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +23,8 @@ pub(crate) enum Evidence {
     NotHealthy,
     /// One was healthy when the rollout had this number of failures.
     Healthy { failures: u32 },
+    /// One was lost while the job server or the master was down, so its last health is unknown.
+    Unconfirmed,
     /// One has passed its observation.
     Passed,
 }
@@ -51,8 +56,18 @@ impl Job {
         }
     }
 
+    /// Stops relying on the earlier health of the new tasks if one is lost before the master has confirmed it.
+    pub(crate) fn review_evidence_after_loss(&mut self, task: &Task, now: Time) {
+        let is_new = task.is_current(self.header.current.revision) && !task.is_being_killed;
+        let is_open = matches!(self.header.evidence, Evidence::NotHealthy | Evidence::Healthy { .. });
+        if is_new && is_open && task.unconfirmed_since.is_some() && self.is_undecided_change() {
+            self.header.edit().evidence = Evidence::Unconfirmed;
+            self.progress = Progress::new(now);
+        }
+    }
+
     /// Returns whether the rollout starts the requested version, and has yet to succeed.
-    fn is_undecided_change(&self) -> bool {
+    pub(super) fn is_undecided_change(&self) -> bool {
         let header = &self.header;
         header.goal == Goal::Run
             && header.rollback_cause.is_none()
@@ -82,15 +97,47 @@ impl Job {
         is_vacated || instance.tasks.iter().any(|task| pass.is_current(task))
     }
 
-    /// Returns whether the change has been tried without success, and no active agent is left to try it again.
-    pub(super) fn has_only_failed(&self) -> bool {
+    /// Ends an undecided change that has no active agent, unless the return of one may still decide it.
+    pub(super) fn conclude_without_agents(&mut self, inventory: &Inventory, step: &mut Step) {
+        let has_failed = self.has_only_failed();
+        let awaits_agent =
+            if has_failed { self.may_regain_agent(inventory) } else { self.has_yet_to_begin(inventory) };
+        let deadline = self.progress.deadline(self.spec().update.timeout.0);
+        if awaits_agent {
+            // The master limits this wait, by marking the agent unreachable.
+            self.progress = Progress::new(step.now);
+        } else if !has_failed {
+            self.finish_rollout(step);
+        } else if self.header.evidence == Evidence::Unconfirmed && step.now < deadline {
+            step.wake_at(deadline);
+        } else {
+            self.fail_without_agents(inventory, step);
+        }
+    }
+
+    /// Returns whether the change has been tried without success.
+    fn has_only_failed(&self) -> bool {
         let rollout = &self.header.rollout;
-        let has_failed = match self.header.evidence {
+        match self.header.evidence {
             Evidence::None => rollout.failures > 0 || rollout.error.is_some(),
-            Evidence::NotHealthy => true,
+            Evidence::NotHealthy | Evidence::Unconfirmed => true,
             Evidence::Healthy { failures } => rollout.failures > failures || rollout.error.is_some(),
             Evidence::Passed => false,
-        };
-        self.is_undecided_change() && has_failed && self.count() == 0
+        }
+    }
+
+    /// Returns whether the master waits for an agent that may match, after a restart of either.
+    fn may_regain_agent(&self, inventory: &Inventory) -> bool {
+        let mut disconnected = inventory.agents().filter(|(_, agent)| agent.is_disconnected);
+        inventory.has_expected_agents()
+            || disconnected.any(|(_, agent)| agent.attributes.group(self.spec()).is_ok())
+    }
+
+    /// Returns whether the version is untried, and the master waits for an agent that has an instance.
+    fn has_yet_to_begin(&self, inventory: &Inventory) -> bool {
+        let mut agents = self.instances.values().filter_map(|instance| instance.agent.as_deref());
+        self.header.evidence == Evidence::None
+            && !self.header.is_revision_stable()
+            && agents.any(|id| inventory.is_expected_back(id))
     }
 }

@@ -402,14 +402,81 @@ fn return_of_an_excluded_agent_does_not_change_the_outcome() {
 }
 
 #[test]
-fn loss_of_the_last_agent_while_no_server_leads_does_not_change_the_outcome() {
+fn system_update_outlasts_a_restart_of_the_master_or_of_its_only_agent() {
     for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
+        for condition in [Condition::Absent, Condition::Disconnected] {
+            for moment in 0..10 {
+                let mut harness = Harness::new(&["a"]);
+                harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+                harness.cluster.kill_delay = Duration::from_secs(5);
+                harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}")).run(moment);
+                harness.set("a", condition);
+                if condition == Condition::Absent {
+                    harness.cluster.fail_over();
+                }
+                harness.run(20);
+                harness.set("a", Condition::Normal).run(150);
+                let state = harness.summary().rollout.state;
+                assert_eq!(state, outcome, "{command}, {condition:?} after {moment} s");
+            }
+        }
+    }
+}
+
+/// Returns a system update whose old task has ended, and whose agent was not offered again before a restart.
+fn vacated_system_update(condition: Condition) -> Harness {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+    harness.cluster.kill_delay = Duration::from_secs(5);
+    harness.apply(&format!("kind = 'system'; command = 'new'; {SERVICE}")).run(3);
+    assert_eq!(harness.commands(), "old");
+    let task = harness.tasks().remove(0);
+    harness.end_task(&task, TaskState::TaskKilled).set("a", condition).run(100);
+    harness
+}
+
+#[test]
+fn system_update_without_a_task_waits_until_its_agent_returns_or_is_unreachable() {
+    let outcomes =
+        [(Condition::Normal, RolloutState::Succeeded), (Condition::Unreachable, RolloutState::RolledBack)];
+    for condition in [Condition::Absent, Condition::Disconnected] {
+        for (fate, outcome) in outcomes {
+            let mut harness = vacated_system_update(condition);
+            assert_eq!(harness.summary().rollout.state, RolloutState::InProgress, "{condition:?}");
+            harness.set("a", fate).run(35);
+            assert_eq!(harness.summary().rollout.state, outcome, "{condition:?}, then {fate:?}");
+        }
+    }
+}
+
+#[test]
+fn system_update_waits_for_a_task_that_was_lost_while_no_server_was_leading() {
+    let outcomes = [
+        (false, true, RolloutState::Succeeded),
+        (true, true, RolloutState::RolledBack),
+        (false, false, RolloutState::RolledBack),
+        (true, false, RolloutState::RolledBack),
+    ];
+    for (has_lapsed, returns, outcome) in outcomes {
         for placement in ["", "; placement.attributes.zone = 'a'"] {
+            let job = format!(
+                "kind = 'system'; health.command = 'a'; restart.unreachable_delay = '1m'; {SERVICE}{placement}"
+            );
             let mut harness = Harness::new(&["a"]);
-            harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
-            harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}{placement}")).run(10);
-            harness.set("a", Condition::Unreachable).fail_over(30).run(60);
-            assert_eq!(harness.summary().rollout.state, outcome, "{command}{placement}");
+            harness.cluster.has_executors = true;
+            harness.apply(&format!("command = 'old'; {job}")).run(60);
+            harness.apply(&format!("command = 'new'; {job}")).run(10);
+            let task = harness.tasks().remove(0);
+            harness.cluster.set_lapsing(&task, has_lapsed);
+            harness.set("a", Condition::Unreachable).fail_over(30).run(10);
+            harness.fail_over(0).run(10);
+            assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+            if returns {
+                harness.set("a", Condition::Normal);
+            }
+            harness.run(150);
+            let state = harness.summary().rollout.state;
+            assert_eq!(state, outcome, "lapsed: {has_lapsed}, returns: {returns}{placement}");
         }
     }
 }
