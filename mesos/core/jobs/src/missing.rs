@@ -25,7 +25,6 @@ impl Job {
     /// Records that a task's agent is unreachable or unknown.
     pub(crate) fn lose_task(&mut self, key: Key, mut task: Task, status: &TaskStatus, now: Time) {
         self.record_exit(key, &task, status, now);
-        self.review_evidence_after_loss(&task, now);
         let successor = &self.version_of(key).spec;
         // The request to stop may not have reached it.
         if task.is_stopping() && !self.must_run_alone(&task, successor) {

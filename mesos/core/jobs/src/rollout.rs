@@ -263,6 +263,11 @@ impl Job {
         let failed_task = self.header.rollout.failed_task.as_ref().map(FailedTask::describe);
         let (problem, cause) = match failure {
             Failure::TooManyFailedTasks => ("has too many failed tasks".to_owned(), failed_task),
+            Failure::NoAgentLeft if self.header.evidence == Evidence::Unconfirmed => {
+                let cause =
+                    "its last task was lost while the job server or the master was down; see 'mesos agents'";
+                ("is not known to be healthy, and no active agent is left".to_owned(), Some(cause.to_owned()))
+            }
             Failure::NoAgentLeft => {
                 let cause = failed_task.unwrap_or_else(|| {
                     "its agents were deactivated or lost during the rollout; see 'mesos agents'".to_owned()

@@ -96,6 +96,11 @@ fn event_of_phase(task: &Task, earlier: Phase, status: &TaskStatus, now: Time) -
     Some(StoredEvent::new(EventKind::Unhealthy, task, problem, now).with_output(task, None))
 }
 
+/// Returns whether a task has ended without its executor's last updates, which may have changed its health.
+fn is_gone_without_report(status: &TaskStatus) -> bool {
+    matches!(status.state(), TaskState::TaskGone | TaskState::TaskGoneByOperator | TaskState::TaskLost)
+}
+
 /// Returns how a task ended.
 fn describe(task: &Task, status: &TaskStatus) -> String {
     let message = match (status.state(), status.healthy, status.reason()) {
@@ -128,10 +133,14 @@ impl Job {
             Presence::Live => return self.update_live_task(key, position, status, now),
             Presence::Missing => {
                 let task = instance.edit().tasks.remove(position);
+                self.review_evidence_after_loss(&task, now);
                 self.lose_task(key, task, status, now);
             }
             Presence::Terminated => {
                 let task = instance.edit().tasks.remove(position);
+                if is_gone_without_report(status) {
+                    self.review_evidence_after_loss(&task, now);
+                }
                 self.record_exit(key, &task, status, now);
                 self.apply_restart_policy(key, &task, Cause::of(&task, status), now);
             }

@@ -480,3 +480,17 @@ fn system_update_waits_for_a_task_that_was_lost_while_no_server_was_leading() {
         }
     }
 }
+
+#[test]
+fn system_update_does_not_rely_on_a_task_that_was_gone_while_no_server_was_leading() {
+    for state in [TaskState::TaskGone, TaskState::TaskGoneByOperator, TaskState::TaskLost] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+        harness.apply(&format!("kind = 'system'; command = 'new'; {SERVICE}")).run(10);
+        let task = harness.tasks().remove(0);
+        harness.set("a", Condition::Deactivated).end_task(&task, state);
+        harness.fail_over(30).run(60);
+        assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack, "{state:?}");
+        assert!(harness.error().contains("is not known to be healthy"), "{}", harness.error());
+    }
+}
