@@ -37,7 +37,8 @@ async fn channel_reconnects_after_server_restart() {
 #[tokio::test]
 async fn stale_socket_is_replaced_and_live_socket_is_not() {
     let world = World::new().await;
-    drop(std::os::unix::net::UnixListener::bind(world.socket()).unwrap());
+    // It never listens, because the child process of another test could inherit a listener and keep it open.
+    tokio::net::UnixSocket::new_stream().unwrap().bind(world.socket()).unwrap();
     assert!(world.socket().exists());
     let server = world.server().bind_unix(world.socket(), &world.node).await.unwrap();
     let second = world.server().bind_unix(world.socket(), &world.node).await.unwrap_err().to_string();
