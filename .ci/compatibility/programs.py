@@ -18,6 +18,8 @@ TESTED_PACKAGES = ["libprocess", "libprocess-grpc", "libprocess-test"]
 EXEMPT_TESTS = {
     "libprocess": {"layers::inner_layer_imports_only_itself": "it inspects the source layout"},
 }
+# A test of stale sockets closes a listener, which a concurrent test's child process can inherit.
+SERIAL_PACKAGES = ["libprocess-grpc"]
 
 
 @dataclass
@@ -72,6 +74,8 @@ def run_test(build: Build, test: Program) -> None:
     variables = {name: os.getenv(name, value) for name, value in settings.items() if isinstance(value, str)}
     skips = [f"--skip={name}" for name in EXEMPT_TESTS.get(test.package["name"], {})]
     command = ["timeout", "--kill-after=10", "10m", str(test.executable), "--quiet", "--exact", *skips]
+    if test.package["name"] in SERIAL_PACKAGES:
+        command.append("--test-threads=1")
     output = run(str(test), command, test.directory, variables | build.variables(test.package))
     results = re.findall(r"^test result: (.*)", output, re.MULTILINE)
     if not results or " 0 passed" in results[-1]:
