@@ -131,6 +131,7 @@ impl Job {
         self.progress = Progress::new(now);
         self.rollout_began = now;
         self.correct_future_times(now);
+        self.infer_missing_evidence();
         for instance in self.instances.values_mut() {
             for task in instance.all_tasks_mut() {
                 task.since = now;

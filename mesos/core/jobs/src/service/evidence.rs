@@ -56,6 +56,20 @@ impl Job {
         }
     }
 
+    /// Supplies the evidence of a rollout that a server of 0.1.2 has left unfinished.
+    ///
+    /// That release stores neither the time of a version nor what its rollout has done. It begins at once on the agents
+    /// that match and unassigns the others, so the rollout counts as begun if it still has a reachable agent.
+    pub(crate) fn infer_missing_evidence(&mut self) {
+        let header = &self.header;
+        let is_unrecorded = header.current.created.is_none() && header.evidence == Evidence::None;
+        let is_open = self.is_undecided_change() && !header.is_revision_stable();
+        let has_agent = |instance: &Instance| instance.agent.is_some() && instance.missing.is_empty();
+        if is_unrecorded && is_open && self.instances.values().any(has_agent) {
+            self.header.edit().evidence = Evidence::NotHealthy;
+        }
+    }
+
     /// Stops relying on the earlier health of the new tasks if one is lost before the master has confirmed it.
     pub(crate) fn review_evidence_after_loss(&mut self, task: &Task, now: Time) {
         let is_new = task.is_current(self.header.current.revision) && !task.is_being_killed;

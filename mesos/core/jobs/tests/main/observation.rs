@@ -494,3 +494,76 @@ fn system_update_does_not_rely_on_a_task_that_was_gone_while_no_server_was_leadi
         assert!(harness.error().contains("is not known to be healthy"), "{}", harness.error());
     }
 }
+
+/// Removes the fields that describe a rollout and that a server of 0.1.2 does not write.
+fn reduce_log_to_0_1_2(harness: &mut Harness) {
+    fn reduce(value: &mut serde_json::Value) {
+        match value {
+            serde_json::Value::Array(items) => items.iter_mut().for_each(reduce),
+            serde_json::Value::Object(fields) => {
+                fields.retain(|name, _| !["evidence", "is_updating", "created", "room"].contains(&&**name));
+                fields.values_mut().for_each(reduce);
+            }
+            _ => {}
+        }
+    }
+    for entry in &mut harness.log {
+        let mut records = serde_json::from_slice(entry).unwrap();
+        reduce(&mut records);
+        *entry = serde_json::to_vec(&records).unwrap();
+    }
+}
+
+const ZONE_A: &str = "; placement.attributes.zone = 'a'";
+
+/// Returns the update of a system job at a moment, as 0.1.2 has stored it. The old task takes ten seconds to stop.
+fn system_update_of_0_1_2(old_placement: &str, command: &str, placement: &str, moment: u64) -> Harness {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}{old_placement}")).run(60);
+    harness.cluster.kill_delay = Duration::from_secs(10);
+    harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}{placement}")).run(moment);
+    reduce_log_to_0_1_2(&mut harness);
+    harness
+}
+
+#[test]
+fn broken_system_update_fails_if_its_agent_is_lost_while_the_server_is_upgraded() {
+    for (old_placement, placement) in [("", ""), (ZONE_A, ZONE_A), ("", ZONE_A)] {
+        for moment in 2..20 {
+            for condition in [Condition::Unreachable, Condition::Deactivated] {
+                let mut harness = system_update_of_0_1_2(old_placement, "hang", placement, moment);
+                harness.set("a", condition).fail_over(30).run(150);
+                let state = harness.summary().rollout.state;
+                let case = format!("{condition:?} after {moment} s, from '{old_placement}' to '{placement}'");
+                assert_eq!(state, RolloutState::RolledBack, "{case}");
+            }
+        }
+    }
+}
+
+#[test]
+fn upgrade_of_the_server_alone_does_not_fail_a_system_update() {
+    for (placement, commands) in [("", "new"), (ZONE_A, "new"), ("; placement.attributes.zone = 'c'", "")] {
+        for moment in 1..20 {
+            let mut harness = system_update_of_0_1_2("", "new", placement, moment);
+            harness.fail_over(3).run(150);
+            let outcome = (harness.summary().rollout.state, harness.commands());
+            assert_eq!(outcome, (RolloutState::Succeeded, commands.to_owned()), "{moment} s{placement}");
+        }
+    }
+}
+
+#[test]
+fn system_update_of_0_1_2_does_not_count_as_untried_once_its_task_is_forgotten() {
+    let mut harness = Harness::new(&["a1"]);
+    harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}{ZONE_A}")).run(60);
+    // This agent has no room, and keeps the rollout open.
+    harness.cluster.agents.insert("a2".to_owned(), Resources::parse("mem:1", "*").unwrap());
+    harness.apply(&format!("kind = 'system'; command = 'hang'; {SERVICE}{ZONE_A}")).run(10);
+    harness.set("a1", Condition::Deactivated).cluster.begin_drain("a1");
+    harness.run(12);
+    assert_eq!((harness.summary().rollout.state, harness.tasks().len()), (RolloutState::InProgress, 0));
+    reduce_log_to_0_1_2(&mut harness);
+    harness.set("a2", Condition::Unreachable).fail_over(30).run(150);
+    assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
+}
