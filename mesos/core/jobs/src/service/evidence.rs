@@ -64,10 +64,20 @@ impl Job {
         let header = &self.header;
         let is_unrecorded = header.current.created.is_none() && header.evidence == Evidence::None;
         let is_open = self.is_undecided_change() && !header.is_revision_stable();
-        let has_agent = |instance: &Instance| instance.agent.is_some() && instance.missing.is_empty();
-        if is_unrecorded && is_open && self.instances.values().any(has_agent) {
+        if is_unrecorded && is_open && self.has_agent_that_keeps_rollout_open() {
             self.header.edit().evidence = Evidence::NotHealthy;
         }
+    }
+
+    /// An instance that has only its old task may be on an inactive agent, if the rollout waits for another to stop.
+    fn has_agent_that_keeps_rollout_open(&self) -> bool {
+        let revision = self.header.current.revision;
+        let awaits_removal = self.instances.values().any(|it| it.agent.is_none() && !it.tasks.is_empty());
+        let is_untouched = |instance: &Instance| {
+            instance.has_running_task() && instance.tasks.iter().all(|task| task.revision != revision)
+        };
+        let mut reachable = self.instances.values().filter(|it| it.agent.is_some() && it.missing.is_empty());
+        reachable.any(|instance| !awaits_removal || !is_untouched(instance))
     }
 
     /// Stops relying on the earlier health of the new tasks if one is lost before the master has confirmed it.

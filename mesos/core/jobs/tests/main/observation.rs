@@ -567,3 +567,35 @@ fn system_update_of_0_1_2_does_not_count_as_untried_once_its_task_is_forgotten()
     harness.set("a2", Condition::Unreachable).fail_over(30).run(150);
     assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
 }
+
+/// Returns an update that moves a system job to zone `a`, as 0.1.2 has stored it while the task in zone `b` stops.
+fn narrowed_system_update_of_0_1_2(command: &str, condition_of_a: Condition, moment: u64) -> Harness {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+    harness.set("a", condition_of_a).run(10);
+    harness.cluster.kill_delay = Duration::from_secs(20);
+    harness.apply(&format!("kind = 'system'; command = '{command}'; {SERVICE}{ZONE_A}")).run(moment);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    reduce_log_to_0_1_2(&mut harness);
+    harness
+}
+
+#[test]
+fn system_update_for_a_deactivated_agent_stays_untried_through_an_upgrade() {
+    for moment in 2..15 {
+        let mut harness = narrowed_system_update_of_0_1_2("new", Condition::Deactivated, moment);
+        harness.fail_over(3).run(150);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "after {moment} s");
+        harness.set("a", Condition::Normal).run(150);
+        assert_eq!(harness.commands(), "new", "after {moment} s");
+    }
+}
+
+#[test]
+fn broken_system_update_that_also_removes_an_instance_fails_if_its_agent_is_lost_in_an_upgrade() {
+    for moment in 2..15 {
+        let mut harness = narrowed_system_update_of_0_1_2("hang", Condition::Normal, moment);
+        harness.set("a", Condition::Unreachable).fail_over(30).run(150);
+        assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack, "after {moment} s");
+    }
+}
