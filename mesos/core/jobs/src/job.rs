@@ -13,6 +13,7 @@ use crate::instances::Instances;
 use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
+use crate::service::Evidence;
 use crate::shortage::Shortage;
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
@@ -45,6 +46,8 @@ pub(crate) struct Job {
     pub(crate) rivals: Vec<(Key, Task)>,
     /// Whether this leader has given up the run numbers that lost entries may have used.
     pub(crate) has_skipped_runs: bool,
+    /// What the entries of the log have shown of a rollout whose header has no evidence.
+    pub(crate) replayed_evidence: Evidence,
 }
 
 /// Which instances a service should have.
@@ -131,7 +134,7 @@ impl Job {
         self.progress = Progress::new(now);
         self.rollout_began = now;
         self.correct_future_times(now);
-        self.infer_missing_evidence();
+        self.store_replayed_evidence();
         for instance in self.instances.values_mut() {
             for task in instance.all_tasks_mut() {
                 task.since = now;

@@ -6,6 +6,7 @@
 mod evidence;
 mod observation;
 mod pass;
+mod replayed_evidence;
 
 use std::time::Duration;
 

@@ -119,7 +119,9 @@ impl State {
     ///
     /// Fails if it has an unknown format.
     pub fn replay(&mut self, entry: &[u8]) -> Result<(), serde_json::Error> {
-        for record in serde_json::from_slice::<Vec<Record>>(entry)? {
+        let records: Vec<Record> = serde_json::from_slice(entry)?;
+        let is_snapshot = matches!(records.first(), Some(Record::Reset));
+        for record in records {
             match record {
                 // The entries before a snapshot remain until the log is truncated.
                 Record::Reset => {
@@ -128,10 +130,15 @@ impl State {
                 Record::Identity(identity) => self.identity = identity,
                 Record::Job(name, header) => {
                     self.newer_records.note(&name, &header);
-                    self.jobs.entry(name).or_default().header = Tracked::new(Header::from_stored(*header));
+                    let header = Header::from_stored(*header);
+                    let job = self.jobs.entry(name).or_default();
+                    job.note_replayed_header(&header, is_snapshot);
+                    job.header = Tracked::new(header);
                 }
                 Record::Instances(name, changes) => {
-                    self.jobs.entry(name).or_default().instances.replay(changes)
+                    let job = self.jobs.entry(name).or_default();
+                    job.instances.replay(changes);
+                    job.note_replayed_instances();
                 }
                 Record::Removed(name) => {
                     self.jobs.remove(&name);

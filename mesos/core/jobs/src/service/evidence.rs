@@ -56,30 +56,6 @@ impl Job {
         }
     }
 
-    /// Supplies the evidence of a rollout that a server of 0.1.2 has left unfinished.
-    ///
-    /// That release stores neither the time of a version nor what its rollout has done. It begins at once on the agents
-    /// that match and unassigns the others, so the rollout counts as begun if it still has a reachable agent.
-    pub(crate) fn infer_missing_evidence(&mut self) {
-        let header = &self.header;
-        let is_unrecorded = header.current.created.is_none() && header.evidence == Evidence::None;
-        let is_open = self.is_undecided_change() && !header.is_revision_stable();
-        if is_unrecorded && is_open && self.has_agent_that_keeps_rollout_open() {
-            self.header.edit().evidence = Evidence::NotHealthy;
-        }
-    }
-
-    /// An instance that has only its old task may be on an inactive agent, if the rollout waits for another to stop.
-    fn has_agent_that_keeps_rollout_open(&self) -> bool {
-        let revision = self.header.current.revision;
-        let awaits_removal = self.instances.values().any(|it| it.agent.is_none() && !it.tasks.is_empty());
-        let is_untouched = |instance: &Instance| {
-            instance.has_running_task() && instance.tasks.iter().all(|task| task.revision != revision)
-        };
-        let mut reachable = self.instances.values().filter(|it| it.agent.is_some() && it.missing.is_empty());
-        reachable.any(|instance| !awaits_removal || !is_untouched(instance))
-    }
-
     /// Stops relying on the earlier health of the new tasks if one is lost before the master has confirmed it.
     pub(crate) fn review_evidence_after_loss(&mut self, task: &Task, now: Time) {
         let is_new = task.is_current(self.header.current.revision) && !task.is_being_killed;

@@ -501,7 +501,8 @@ fn reduce_log_to_0_1_2(harness: &mut Harness) {
         match value {
             serde_json::Value::Array(items) => items.iter_mut().for_each(reduce),
             serde_json::Value::Object(fields) => {
-                fields.retain(|name, _| !["evidence", "is_updating", "created", "room"].contains(&&**name));
+                let newer = ["evidence", "is_updating", "is_being_killed", "created", "room"];
+                fields.retain(|name, _| !newer.contains(&&**name));
                 fields.values_mut().for_each(reduce);
             }
             _ => {}
@@ -598,4 +599,47 @@ fn broken_system_update_that_also_removes_an_instance_fails_if_its_agent_is_lost
         harness.set("a", Condition::Unreachable).fail_over(30).run(150);
         assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack, "after {moment} s");
     }
+}
+
+/// Returns an update that moves a system job to zone `a`, while the task in zone `b` is slow to stop. The new version
+/// has started on `a1`, which is then lost. The deactivated `a2` has the old one.
+fn system_update_whose_only_new_task_is_lost(command: &str, unreachable_delay: &str) -> Harness {
+    let job = format!("kind = 'system'; restart.unreachable_delay = '{unreachable_delay}'; {SERVICE}");
+    let mut harness = Harness::new(&["a1", "a2", "b"]);
+    harness.apply(&format!("command = 'old'; {job}")).run(60);
+    harness.set("a2", Condition::Deactivated).run(10);
+    harness.cluster.kill_delay = Duration::from_secs(30);
+    let old_task = harness.cluster.tasks_on("a1").remove(0);
+    harness.apply(&format!("command = '{command}'; {job}{ZONE_A}")).run(3);
+    harness.end_task(&old_task, TaskState::TaskKilled).run(5);
+    assert_eq!(harness.cluster.tasks_on("a1").len(), 1);
+    harness.set("a1", Condition::Unreachable).run(12);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    harness
+}
+
+#[test]
+fn upgrade_does_not_change_the_outcome_of_a_system_update_whose_agent_was_lost_before() {
+    for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
+        for delay in ["0s", "1m"] {
+            for is_upgraded in [false, true] {
+                let mut harness = system_update_whose_only_new_task_is_lost(command, delay);
+                if is_upgraded {
+                    reduce_log_to_0_1_2(&mut harness);
+                }
+                harness.fail_over(3).run(200);
+                let state = harness.summary().rollout.state;
+                assert_eq!(state, outcome, "'{command}', delay of {delay}, upgraded: {is_upgraded}");
+            }
+        }
+    }
+}
+
+#[test]
+fn system_update_of_0_1_2_counts_as_tried_if_a_snapshot_hides_its_beginning() {
+    let mut harness = system_update_whose_only_new_task_is_lost("hang", "0s");
+    harness.log = vec![harness.scheduler.snapshot().encode()];
+    reduce_log_to_0_1_2(&mut harness);
+    harness.fail_over(3).run(200);
+    assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
 }
