@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
+use super::CRASH_LOOP_FAILURES;
 use super::pass::Pass;
 use crate::fit::Attributes;
 use crate::header::Goal;
@@ -19,14 +20,31 @@ pub(crate) enum Evidence {
     /// No task has started or stopped for the change, or an older server has dropped the record.
     #[default]
     None,
-    /// None of the latest new tasks was healthy, or an old task was stopped and none has started.
+    /// None of the latest new tasks was reliably healthy, or an old task was stopped and none has started.
     NotHealthy,
-    /// One was healthy when the rollout had this number of failures.
+    /// One was healthy, and not in a crash loop, when the rollout had this number of failures.
     Healthy { failures: u32 },
     /// One was lost while the job server or the master was down, so its last health is unknown.
     Unconfirmed,
     /// One has passed its observation.
     Passed,
+}
+
+impl Instance {
+    /// Returns the tasks whose state says something about a revision. A drain does not. A kill by a health check counts
+    /// as a failure when the task ends.
+    pub(super) fn tasks_on_trial(&self, revision: u64) -> impl Iterator<Item = &Task> {
+        self.tasks.iter().filter(move |task| task.is_current(revision) && !task.is_being_killed)
+    }
+
+    /// A version that keeps crashing is healthy between its crashes, so it counts only after its observation.
+    pub(super) fn is_reliably_healthy(&self, revision: u64) -> bool {
+        // Release 0.1.2 stores no revision with an exit.
+        let may_have_exited =
+            self.last_exit.as_ref().is_some_and(|exit| [revision, 0].contains(&exit.revision));
+        let keeps_crashing = self.failures >= CRASH_LOOP_FAILURES && may_have_exited;
+        !keeps_crashing && self.tasks_on_trial(revision).any(Task::is_healthy)
+    }
 }
 
 impl Job {
@@ -37,14 +55,11 @@ impl Job {
         }
         let has_begun = !self.header.is_revision_stable()
             && self.matching_instances(inventory).any(|instance| self.has_begun_at(instance, pass));
-        let current = || {
-            let tasks = self.matching_instances(inventory).flat_map(|instance| &instance.tasks);
-            // A drain says nothing about the version. A kill by a health check counts as a failure when the task ends.
-            tasks.filter(|task| pass.is_current(task) && !task.is_being_killed)
-        };
+        let revision = self.header.current.revision;
+        let current = || self.matching_instances(inventory).flat_map(|it| it.tasks_on_trial(revision));
         let evidence = if current().any(|task| task.has_served_for(pass.observation, pass.now)) {
             Evidence::Passed
-        } else if current().any(|task| task.is_healthy()) {
+        } else if self.matching_instances(inventory).any(|it| it.is_reliably_healthy(revision)) {
             Evidence::Healthy { failures: self.header.rollout.failures }
         } else if current().next().is_some() || has_begun && earlier == Evidence::None {
             Evidence::NotHealthy

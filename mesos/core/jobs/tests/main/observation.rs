@@ -643,3 +643,23 @@ fn system_update_of_0_1_2_counts_as_tried_if_a_snapshot_hides_its_beginning() {
     harness.fail_over(3).run(200);
     assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
 }
+
+#[test]
+fn system_update_does_not_rely_on_a_task_that_is_healthy_between_crashes() {
+    for condition in [Condition::Unreachable, Condition::Deactivated] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+        harness.apply(&format!("kind = 'system'; command = 'new'; {SERVICE}")).run(8);
+        for _ in 0..2 {
+            let task = harness.tasks().remove(0);
+            harness.end_task(&task, TaskState::TaskFailed).run(8);
+        }
+        assert_eq!((harness.summary().healthy, harness.summary().rollout.failures), (1, 2));
+        harness.set("a", condition);
+        if condition == Condition::Deactivated {
+            harness.cluster.begin_drain("a");
+        }
+        harness.run(150);
+        assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack, "{condition:?}");
+    }
+}
