@@ -13,7 +13,7 @@ use crate::instances::Instances;
 use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
-use crate::service::Evidence;
+use crate::service::ReplayedRollout;
 use crate::shortage::Shortage;
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
@@ -46,8 +46,8 @@ pub(crate) struct Job {
     pub(crate) rivals: Vec<(Key, Task)>,
     /// Whether this leader has given up the run numbers that lost entries may have used.
     pub(crate) has_skipped_runs: bool,
-    /// What the entries of the log have shown of a rollout whose header has no evidence.
-    pub(crate) replayed_evidence: Evidence,
+    /// Empty once this server leads.
+    pub(crate) replayed: ReplayedRollout,
 }
 
 /// Which instances a service should have.

@@ -20,6 +20,7 @@ use crate::spec::Kind;
 use crate::step::Step;
 pub(crate) use evidence::Evidence;
 use pass::{Decision, Pass, Passes, Stage};
+pub(crate) use replayed_evidence::ReplayedRollout;
 
 /// How long a task must be healthy for earlier failures to be forgotten.
 const RECOVERY_TIME: Duration = Duration::from_secs(60);

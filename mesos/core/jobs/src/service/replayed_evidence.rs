@@ -7,49 +7,67 @@
 //! * A snapshot hides what the rollout has done before.
 //! * A task that a drain kills is stored like one that has failed its health check.
 
+use std::collections::BTreeSet;
+
 use super::Evidence;
 use crate::header::Header;
-use crate::instance::Instance;
+use crate::instance::{Instance, Key};
 use crate::job::Job;
 use crate::spec::Kind;
+
+/// What the entries of the log have shown of a system job's latest rollout.
+#[derive(Debug, Default)]
+pub(crate) struct ReplayedRollout {
+    evidence: Evidence,
+    /// The instances that had a running task when it began.
+    occupied: BTreeSet<Key>,
+}
 
 impl Job {
     /// Takes note of a header from the log, before it replaces the present one.
     pub(crate) fn note_replayed_header(&mut self, next: &Header, is_snapshot: bool) {
+        if next.current.spec.kind != Kind::System {
+            return;
+        }
         if is_snapshot {
-            self.replayed_evidence = Evidence::NotHealthy;
+            self.replayed.evidence = Evidence::NotHealthy;
         } else if next.rollout.id != self.header.rollout.id {
-            self.replayed_evidence = Evidence::None;
+            let occupied = self.instances.iter().filter(|(_, instance)| instance.has_running_task());
+            let occupied = occupied.map(|(key, _)| *key).collect();
+            self.replayed = ReplayedRollout { evidence: Evidence::None, occupied };
         } else if self.header.evidence != Evidence::None {
             // After a downgrade, the next header lacks it.
-            self.replayed_evidence = self.header.evidence;
+            self.replayed.evidence = self.header.evidence;
         }
     }
 
     /// Takes note of the instances, after an entry of the log has changed them.
     pub(crate) fn note_replayed_instances(&mut self) {
-        if !self.lacks_stored_evidence() || self.replayed_evidence == Evidence::Passed {
+        if !self.lacks_stored_evidence() || self.replayed.evidence == Evidence::Passed {
             return;
         }
+        let revision = self.header.current.revision;
         let assigned = || self.instances.values().filter(|instance| instance.agent.is_some());
-        let current = || {
-            let tasks = assigned().flat_map(|instance| &instance.tasks);
-            tasks.filter(|task| task.is_current(self.header.current.revision) && !task.is_being_killed)
-        };
-        let is_making_room =
-            |instance: &Instance| instance.tasks.iter().any(|task| task.is_stopping() && !task.is_evicted);
-        let has_just_begun = self.replayed_evidence == Evidence::None && assigned().any(is_making_room);
-        if current().any(|task| task.is_healthy()) {
-            self.replayed_evidence = Evidence::Healthy { failures: self.header.rollout.failures };
-        } else if current().next().is_some() || has_just_begun {
-            self.replayed_evidence = Evidence::NotHealthy;
+        if assigned().any(|instance| instance.is_reliably_healthy(revision)) {
+            self.replayed.evidence = Evidence::Healthy { failures: self.header.rollout.failures };
+        } else if assigned().any(|instance| instance.tasks_on_trial(revision).next().is_some()) {
+            self.replayed.evidence = Evidence::NotHealthy;
         }
     }
 
     /// Stores what the log has shown, once this server leads.
     pub(crate) fn store_replayed_evidence(&mut self) {
-        if self.lacks_stored_evidence() && self.replayed_evidence != Evidence::None {
-            self.header.edit().evidence = self.replayed_evidence;
+        let ReplayedRollout { evidence, occupied } = std::mem::take(&mut self.replayed);
+        if !self.lacks_stored_evidence() {
+            return;
+        }
+        // Only the last state can show this, because an excluded instance may stop its task before it is unassigned.
+        let is_vacated =
+            |it: &Instance| it.agent.is_some() && it.missing.is_empty() && !it.has_running_task();
+        if evidence != Evidence::None {
+            self.header.edit().evidence = evidence;
+        } else if occupied.iter().filter_map(|key| self.instances.get(key)).any(is_vacated) {
+            self.header.edit().evidence = Evidence::NotHealthy;
         }
     }
 

@@ -645,6 +645,20 @@ fn system_update_of_0_1_2_counts_as_tried_if_a_snapshot_hides_its_beginning() {
 }
 
 #[test]
+fn system_update_of_0_1_2_has_not_begun_with_a_task_that_was_already_stopping() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
+    harness.set("a", Condition::Deactivated).run(10);
+    harness.cluster.kill_delay = Duration::from_secs(20);
+    harness.change(Change::Stop { purge: false }).run(2);
+    harness.apply(&format!("kind = 'system'; command = 'new'; {SERVICE}{ZONE_A}")).run(3);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    reduce_log_to_0_1_2(&mut harness);
+    harness.fail_over(3).run(150);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
 fn system_update_does_not_rely_on_a_task_that_is_healthy_between_crashes() {
     for condition in [Condition::Unreachable, Condition::Deactivated] {
         let mut harness = Harness::new(&["a"]);
