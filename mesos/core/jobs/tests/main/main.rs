@@ -24,6 +24,7 @@ mod services;
 mod simulation;
 mod stored;
 mod system;
+mod system_upgrade;
 mod turns;
 mod upgrades;
 mod volumes;
