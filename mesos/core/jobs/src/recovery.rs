@@ -91,6 +91,9 @@ impl Scheduler {
                 self.forget_destroyed_volumes(sent.at);
                 let frameworks = get_frameworks.unwrap_or_default().frameworks;
                 let tasks = all_tasks(get_tasks.unwrap_or_default());
+                if sent.scope == Scope::Everything {
+                    self.review_rollouts_of_0_1_2(&tasks);
+                }
                 match sent.scope {
                     Scope::Agents if self.has_news_for_wait(now) || self.has_news_of_given_up_agents() => {
                         self.inventory.want(Scope::Everything);
@@ -128,6 +131,15 @@ impl Scheduler {
         match sent.scope {
             Scope::Agents => self.agenda.wake_for_agents(now),
             Scope::TaskIds | Scope::Everything => self.agenda.wake_all(now),
+        }
+    }
+
+    fn review_rollouts_of_0_1_2(&mut self, tasks: &[v1::Task]) {
+        let framework_id = self.state.identity.framework_id.as_ref();
+        let own: Vec<_> =
+            tasks.iter().filter(|task| Some(&task.framework_id.value) == framework_id).collect();
+        for (name, job) in self.state.jobs.iter_mut().filter(|(_, job)| job.needs_listed_tasks()) {
+            job.review_listed_tasks(name, &own);
         }
     }
 

@@ -189,13 +189,11 @@ impl Scheduler {
         }
         let mut inventory = Inventory::default();
         let is_waiting = state.identity.wait.is_some();
-        inventory.want(
-            if state.identity.may_be_behind() || is_waiting || state.identity.late_predecessor.is_some() {
-                Scope::Everything
-            } else {
-                Scope::TaskIds
-            },
-        );
+        let needs_details = state.identity.may_be_behind()
+            || is_waiting
+            || state.identity.late_predecessor.is_some()
+            || state.jobs.values().any(Job::needs_listed_tasks);
+        inventory.want(if needs_details { Scope::Everything } else { Scope::TaskIds });
         if state.identity.inherited_until > 0 {
             inventory.mark_log_incomplete();
         }

@@ -4,6 +4,7 @@
 //! `stop_first` has the one other case.
 
 mod evidence;
+mod listed_evidence;
 mod observation;
 mod pass;
 mod replayed_evidence;

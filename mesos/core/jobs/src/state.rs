@@ -120,7 +120,6 @@ impl State {
     /// Fails if it has an unknown format.
     pub fn replay(&mut self, entry: &[u8]) -> Result<(), serde_json::Error> {
         let records: Vec<Record> = serde_json::from_slice(entry)?;
-        let is_snapshot = matches!(records.first(), Some(Record::Reset));
         for record in records {
             match record {
                 // The entries before a snapshot remain until the log is truncated.
@@ -132,7 +131,7 @@ impl State {
                     self.newer_records.note(&name, &header);
                     let header = Header::from_stored(*header);
                     let job = self.jobs.entry(name).or_default();
-                    job.note_replayed_header(&header, is_snapshot);
+                    job.note_replayed_header(&header);
                     job.header = Tracked::new(header);
                 }
                 Record::Instances(name, changes) => {

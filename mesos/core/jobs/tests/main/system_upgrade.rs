@@ -121,6 +121,7 @@ fn broken_system_update_that_also_removes_an_instance_fails_if_its_agent_is_lost
 fn system_update_whose_only_new_task_is_lost(command: &str, unreachable_delay: &str) -> Harness {
     let job = format!("kind = 'system'; restart.unreachable_delay = '{unreachable_delay}'; {SERVICE}");
     let mut harness = Harness::new(&["a1", "a2", "b"]);
+    harness.cluster.lists_statuses = true;
     harness.apply(&format!("command = 'old'; {job}")).run(60);
     harness.set("a2", Condition::Deactivated).run(10);
     harness.cluster.kill_delay = Duration::from_secs(30);
@@ -150,13 +151,99 @@ fn upgrade_does_not_change_the_outcome_of_a_system_update_whose_agent_was_lost_b
     }
 }
 
-#[test]
-fn system_update_of_0_1_2_counts_as_tried_if_a_snapshot_hides_its_beginning() {
-    let mut harness = system_update_whose_only_new_task_is_lost("hang", "0s");
+/// Replaces the log with a snapshot, as 0.1.2 would have written it.
+fn compact_as_0_1_2(harness: &mut Harness) {
     harness.log = vec![harness.scheduler.snapshot().encode()];
-    reduce_log_to_0_1_2(&mut harness);
-    harness.fail_over(3).run(200);
-    assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
+    reduce_log_to_0_1_2(harness);
+}
+
+#[test]
+fn snapshot_does_not_change_the_outcome_of_a_system_update_whose_agent_was_lost_before() {
+    for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
+        // Only the master knows a task that is not awaited, and a new master does not know an unreachable one.
+        for (delay, has_new_master) in [("0s", false), ("1m", false), ("1m", true)] {
+            let mut harness = system_update_whose_only_new_task_is_lost(command, delay);
+            compact_as_0_1_2(&mut harness);
+            if has_new_master {
+                harness.cluster.fail_over();
+            }
+            harness.fail_over(3).run(200);
+            let state = harness.summary().rollout.state;
+            assert_eq!(state, outcome, "'{command}', delay of {delay}, new master: {has_new_master}");
+        }
+    }
+}
+
+#[test]
+fn untried_system_update_succeeds_after_a_snapshot() {
+    for moment in 2..10 {
+        let without_agents = system_update_of_0_1_2("", "new", "; placement.attributes.zone = 'c'", moment);
+        let on_hold = narrowed_system_update_of_0_1_2("new", Condition::Deactivated, moment);
+        for mut harness in [without_agents, on_hold] {
+            assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+            compact_as_0_1_2(&mut harness);
+            harness.fail_over(3).run(150);
+            assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "after {moment} s");
+        }
+    }
+}
+
+/// Returns an update whose new task runs on `a1`. The agent `a2` has no room, and keeps the rollout open.
+fn system_update_that_stays_open(command: &str) -> Harness {
+    let job = "kind = 'system'; health.command = 'true'; update.healthy_for = '1m'; update.timeout = '2m'";
+    let mut harness = Harness::new(&["a1"]);
+    harness.cluster.lists_statuses = true;
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("command = 'old'; {job}{ZONE_A}")).run(90);
+    harness.cluster.agents.insert("a2".to_owned(), Resources::parse("mem:1", "*").unwrap());
+    harness.apply(&format!("command = '{command}'; {job}{ZONE_A}")).run(10);
+    assert_eq!(harness.commands(), command);
+    harness
+}
+
+/// Drains `a1`, and loses `a2` while the server is upgraded some seconds later. Returns the outcome.
+fn drain_and_upgrade(mut harness: Harness, moment: u64, is_compacted: bool) -> RolloutState {
+    harness.cluster.kill_delay = Duration::from_secs(6);
+    harness.set("a1", Condition::Deactivated).cluster.begin_drain("a1");
+    harness.run(moment);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    if is_compacted {
+        compact_as_0_1_2(&mut harness);
+    } else {
+        reduce_log_to_0_1_2(&mut harness);
+    }
+    harness.set("a2", Condition::Unreachable).fail_over(2).run(200);
+    harness.summary().rollout.state
+}
+
+#[test]
+fn health_before_a_drain_decides_a_system_update_of_0_1_2() {
+    for (is_lapsing, outcome) in [(false, RolloutState::Succeeded), (true, RolloutState::RolledBack)] {
+        for moment in 1..14 {
+            for is_compacted in [false, true] {
+                let mut harness = system_update_that_stays_open("new");
+                let task = harness.tasks().remove(0);
+                harness.cluster.set_lapsing(&task, is_lapsing);
+                let state = drain_and_upgrade(harness, moment, is_compacted);
+                assert_eq!(state, outcome, "after {moment} s, compacted: {is_compacted}");
+            }
+        }
+    }
+}
+
+#[test]
+fn system_update_of_0_1_2_does_not_rely_on_a_task_that_is_healthy_between_crashes() {
+    for (crashes, outcome) in [(1, RolloutState::Succeeded), (2, RolloutState::RolledBack)] {
+        for is_compacted in [false, true] {
+            let mut harness = system_update_that_stays_open("new");
+            for _ in 0..crashes {
+                let task = harness.tasks().remove(0);
+                harness.end_task(&task, TaskState::TaskFailed).run(8);
+            }
+            let state = drain_and_upgrade(harness, 12, is_compacted);
+            assert_eq!(state, outcome, "{crashes} crashes, compacted: {is_compacted}");
+        }
+    }
 }
 
 #[test]

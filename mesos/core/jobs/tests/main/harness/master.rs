@@ -111,6 +111,10 @@ pub(crate) struct Model {
     pub(crate) stranded_tasks: Vec<TaskInfo>,
     /// The terminated tasks that the master remembers.
     completed: Vec<(TaskInfo, TaskState)>,
+    /// Whether its inventory has the statuses of the tasks.
+    pub(crate) lists_statuses: bool,
+    /// The updates of each task that this master has seen.
+    statuses: BTreeMap<String, Vec<TaskStatus>>,
     /// The final state and the time of every task that has ended.
     pub(crate) ends: BTreeMap<String, (TaskState, Time)>,
     /// Whether it is older than release 0.1.3.
@@ -208,6 +212,7 @@ impl Model {
     pub(crate) fn fail_over(&mut self) {
         self.tasks.values_mut().for_each(|task| task.is_kill_pending = false);
         self.completed.clear();
+        self.statuses.clear();
         self.is_subscribed = false;
         self.events.push_back(Event::Disconnected("no master".to_owned()));
     }
@@ -288,6 +293,10 @@ impl Model {
             labels::add(&mut status.labels, labels::KILL_PENDING_LABEL, "");
         }
         self.add_check_results(&mut status);
+        if self.lists_statuses && reason != Some(Reason::Reconciliation) {
+            let recorded = TaskStatus { timestamp: Some(self.now.as_secs() as f64), ..status.clone() };
+            self.statuses.entry(task.to_owned()).or_default().push(recorded);
+        }
         let is_from_agent = state.is_terminal() && reason != Some(Reason::Reconciliation);
         if is_from_agent && (!self.is_subscribed || !self.condition(agent).is_registered()) {
             self.undelivered.push(status);
@@ -580,7 +589,10 @@ impl Model {
 
     fn inventory(&self, scope: Scope) -> GetState {
         let listed = |info: &TaskInfo, state: TaskState| match scope {
-            Scope::Everything => listed(info, state),
+            Scope::Everything => {
+                let statuses = self.statuses.get(&info.task_id.value).cloned().unwrap_or_default();
+                Task { statuses, ..listed(info, state) }
+            }
             Scope::Agents | Scope::TaskIds => {
                 let Task { task_id, framework_id, agent_id, state, .. } = listed(info, state);
                 Task { task_id, framework_id, agent_id, state, ..Task::default() }
