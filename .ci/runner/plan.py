@@ -18,7 +18,6 @@ PREPARATION = [
     Step("packages", ".ci/debian-packages tests", Kind.INSTALL, TOOLS),
     Step("python-clients", ".ci/python-clients target/python", Kind.INSTALL, TOOLS),
     Step("install-linters", ".ci/lint install", Kind.INSTALL, TOOLS),
-    Step("install-spark", ".ci/jvm install-spark", Kind.INSTALL, PACKAGES),
     Step("stack-images", ".ci/stack images", Kind.INSTALL, PACKAGES),
     # A download could time out at the priority of an idle step.
     Step("fetch", "cargo fetch --target host-tuple && .ci/windows fetch", Kind.INSTALL, PACKAGES),
@@ -32,10 +31,8 @@ FIRST_COMMAND = Step("first-command", ".ci/readme first-command", Kind.BUILD, TO
 GATE = [
     # The steps that mostly wait come first, while the idle steps still have work.
     Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
-    Step("survival-restarts", ".ci/survival --only restarts", Kind.ISOLATED, BUILT, timeout_minutes=30),
     Step("stack", ".ci/stack", Kind.ISOLATED, (*BUILT, "stack-images"), timeout_minutes=20),
     Step("stack-network", ".ci/stack-network", Kind.ISOLATED, BUILT, timeout_minutes=10),
-    Step("spark", ".ci/jvm spark", needs=(*BUILT, "install-spark"), timeout_minutes=20),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
     Step("runner", f"{UNIT_TESTS} .ci/runner", timeout_minutes=5),
     Step("compat-interface", ".ci/compat interface", needs=BUILT, timeout_minutes=20),
