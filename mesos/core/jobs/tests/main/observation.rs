@@ -514,3 +514,22 @@ fn system_update_does_not_rely_on_a_task_that_is_healthy_between_crashes() {
         assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack, "{condition:?}");
     }
 }
+
+#[test]
+fn master_of_0_1_2_delays_a_rollout_only_as_long_as_an_inactive_agent_may_be_disconnected() {
+    for kind in ["kind = 'system'", "count = 1"] {
+        for condition in [Condition::Deactivated, Condition::Disconnected] {
+            let mut harness = Harness::new(&["a"]);
+            harness.cluster.lacks_directory = true;
+            harness.apply(&format!("{kind}; command = 'old'; {SERVICE}")).run(60);
+            harness.apply(&format!("{kind}; command = 'new'; {SERVICE}")).run(10);
+            harness.set("a", condition).run(75);
+            assert_eq!(harness.summary().rollout.state, RolloutState::InProgress, "{kind}, {condition:?}");
+            if condition == Condition::Disconnected {
+                harness.set("a", Condition::Normal);
+            }
+            harness.run(45);
+            assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "{kind}, {condition:?}");
+        }
+    }
+}

@@ -613,7 +613,8 @@ impl Model {
                 condition => agents.agents.push(get_agents::Agent {
                     agent_info: info,
                     active: !matches!(condition, Condition::Deactivated | Condition::Disconnected),
-                    deactivated: (condition == Condition::Deactivated).then_some(true),
+                    deactivated: (condition == Condition::Deactivated && !self.lacks_directory)
+                        .then_some(true),
                     total_resources: total.to_protos(),
                     ..Default::default()
                 }),
