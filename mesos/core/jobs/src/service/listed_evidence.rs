@@ -4,7 +4,7 @@
 //! have already left the job, and a task that a drain kills is stored like one that fails its health check. A master
 //! keeps the statuses of such tasks until it fails over.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::{self, TaskState, TaskStatus};
 use mesos_task_options::labels;
@@ -23,6 +23,8 @@ struct Departure<'a> {
     /// In seconds since the epoch.
     time: f64,
     was_healthy: bool,
+    /// Whether it was killed after it had passed its observation. The time of a loss is not exact enough for that.
+    has_passed: bool,
     has_failed: bool,
 }
 
@@ -38,17 +40,41 @@ impl<'a> Departure<'a> {
             ..StoredTask::default()
         };
         let mut task = Task::new(stored, Time::EPOCH);
+        let mut phase_began = 0.0;
         for status in info.statuses.iter().filter(|status| !ends_trial(status)) {
-            task.edit().phase = task.phase_after(status);
+            let phase = task.phase_after(status);
+            if phase != task.phase {
+                task.edit().phase = phase;
+                phase_began = status.timestamp();
+            }
         }
         let first = info.statuses.iter().rev().take_while(ends_trial).last()?;
+        let has_lasted = phase_began + spec.observation_time().as_secs_f64() <= first.timestamp();
         Some(Self {
             agent: &info.agent_id.value,
             time: first.timestamp(),
             was_healthy: task.is_healthy(),
+            has_passed: task.is_healthy() && has_lasted && is_kill(first.state()),
             has_failed: matches!(Cause::of(&task, last), Cause::Failed | Cause::Finished),
         })
     }
+}
+
+fn is_kill(state: TaskState) -> bool {
+    matches!(state, TaskState::TaskKilling | TaskState::TaskKilled)
+}
+
+/// Returns the tasks that a job has launched since its last one with another definition.
+fn latest_tasks<'a>(job: &str, definition: &str, listed: &[&'a v1::Task]) -> Vec<&'a v1::Task> {
+    let mut by_serial = BTreeMap::new();
+    for info in listed {
+        let name = TaskName::parse(&info.task_id.value);
+        if let Some(name) = name.filter(|it| it.job == job && it.member.is_none()) {
+            by_serial.insert(name.serial, *info);
+        }
+    }
+    let is_new = |info: &&v1::Task| labels::value(info.labels.as_ref(), DEFINITION_LABEL) == Some(definition);
+    by_serial.into_values().rev().take_while(is_new).collect()
 }
 
 /// Returns what the last of the new tasks has shown.
@@ -69,17 +95,17 @@ impl Job {
     /// Corrects the evidence, given the job's name and the tasks of the server's framework.
     pub(crate) fn review_listed_tasks(&mut self, name: &str, listed: &[&v1::Task]) {
         let Some(definition) = self.distinct_fingerprint() else { return };
-        let is_new = |info: &&&v1::Task| {
-            TaskName::parse(&info.task_id.value).is_some_and(|it| it.job == name && it.member.is_none())
-                && labels::value(info.labels.as_ref(), DEFINITION_LABEL) == Some(&definition)
-        };
-        let new_tasks = || listed.iter().filter(is_new);
-        let is_killed =
-            |info: &&&v1::Task| matches!(info.state(), TaskState::TaskKilling | TaskState::TaskKilled);
-        let killed: BTreeSet<_> = new_tasks().filter(is_killed).map(|info| &info.task_id.value).collect();
-        let departures: Vec<_> = new_tasks().filter_map(|info| Departure::of(info, self.spec())).collect();
+        let new_tasks = latest_tasks(name, &definition, listed);
+        let killed = new_tasks.iter().filter(|info| is_kill(info.state()));
+        let killed: BTreeSet<_> = killed.map(|info| &info.task_id.value).collect();
+        let departures: Vec<_> =
+            new_tasks.iter().filter_map(|info| Departure::of(info, self.spec())).collect();
         for task in self.tasks_mut().filter(|task| !task.is_stopping() && killed.contains(&task.id)) {
             task.edit().is_being_killed = true;
+        }
+        if departures.iter().any(|it| it.has_passed) {
+            self.header.edit().evidence = Evidence::Passed;
+            return;
         }
         // The status updates decide about the tasks that the job still has.
         let revision = self.header.current.revision;

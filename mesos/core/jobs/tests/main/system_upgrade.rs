@@ -247,6 +247,48 @@ fn system_update_of_0_1_2_does_not_rely_on_a_task_that_is_healthy_between_crashe
 }
 
 #[test]
+fn passed_observation_decides_a_system_update_of_0_1_2() {
+    for (healthy_time, outcome) in [(20, RolloutState::RolledBack), (60, RolloutState::Succeeded)] {
+        let job = "kind = 'system'; health.command = 'true'; update.healthy_for = '1m'; update.parallel = 2";
+        let mut harness = Harness::new(&["a1", "a3"]);
+        harness.cluster.lists_statuses = true;
+        harness.cluster.has_executors = true;
+        harness.apply(&format!("command = 'old'; {job}")).run(90);
+        harness.cluster.agents.insert("a2".to_owned(), Resources::parse("mem:1", "*").unwrap());
+        harness.apply(&format!("command = 'new'; {job}")).run(10);
+        let failing = harness.cluster.tasks_on("a3").remove(0);
+        harness.cluster.set_lapsing(&failing, true);
+        harness.run(healthy_time);
+        harness.cluster.kill_delay = Duration::from_secs(2);
+        for agent in ["a1", "a3"] {
+            harness.set(agent, Condition::Deactivated).cluster.begin_drain(agent);
+            harness.run(8);
+        }
+        assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+        reduce_log_to_0_1_2(&mut harness);
+        harness.set("a2", Condition::Unreachable).fail_over(2).run(200);
+        assert_eq!(harness.summary().rollout.state, outcome, "healthy for {healthy_time} s");
+    }
+}
+
+#[test]
+fn tasks_of_a_purged_job_do_not_count_against_a_system_update_of_0_1_2() {
+    let update = format!("kind = 'system'; command = 'hang'; {SERVICE}{ZONE_A}");
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.lists_statuses = true;
+    harness.apply(&update).run(10);
+    harness.change(Change::Stop { purge: true }).run(10);
+    harness.set("a", Condition::Deactivated).apply(&format!("kind = 'system'; command = 'old'; {SERVICE}"));
+    harness.run(60);
+    harness.cluster.kill_delay = Duration::from_secs(20);
+    harness.apply(&update).run(5);
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    reduce_log_to_0_1_2(&mut harness);
+    harness.fail_over(3).run(150);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
 fn system_update_of_0_1_2_has_not_begun_with_a_task_that_was_already_stopping() {
     let mut harness = Harness::new(&["a", "b"]);
     harness.apply(&format!("kind = 'system'; command = 'old'; {SERVICE}")).run(60);
