@@ -48,6 +48,9 @@ impl Job {
             self.add_instances(0, self.count());
             true
         };
+        if has_all_instances {
+            self.resume_turns_of_0_1_2();
+        }
         if !self.spec().files.is_empty() || !self.header.history.is_empty() {
             self.replace_tasks_with_outdated_files(step);
             self.confirm_edits(step);

@@ -1,4 +1,4 @@
-//! Rollouts of system jobs that a server of 0.1.2 has begun.
+//! Rollouts, mostly of system jobs, that a server of 0.1.2 has begun.
 
 use std::time::Duration;
 
@@ -286,6 +286,27 @@ fn tasks_of_a_purged_job_do_not_count_against_a_system_update_of_0_1_2() {
     reduce_log_to_0_1_2(&mut harness);
     harness.fail_over(3).run(150);
     assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
+fn upgrade_does_not_restart_the_old_version_of_an_instance_whose_turn_has_begun() {
+    for kind in ["kind = 'system'", "count = 3; placement.max_per_agent = 1"] {
+        for moment in 1..100 {
+            let job = format!("{kind}; update.parallel = 1; update.healthy_for = '15s'");
+            let mut harness = Harness::new(&["a", "b", "c"]);
+            harness.apply(&format!("command = 'old'; {job}")).run(90);
+            harness.cluster.kill_delay = Duration::from_secs(10);
+            harness.apply(&format!("command = 'new'; {job}")).run(moment);
+            if moment % 2 == 0 {
+                compact_as_0_1_2(&mut harness);
+            } else {
+                reduce_log_to_0_1_2(&mut harness);
+            }
+            harness.fail_over(3).run(200);
+            let outcome = (harness.summary().rollout.state, harness.cluster.launches.len());
+            assert_eq!(outcome, (RolloutState::Succeeded, 6), "{kind}, after {moment} s");
+        }
+    }
 }
 
 #[test]
