@@ -25,8 +25,6 @@ const REQUEST_INTERVAL: Duration = Duration::from_millis(250);
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The age at which an instance that still waits asks for the agents again.
 const AGE_MAX: Duration = Duration::from_secs(30);
-/// How long a master with default flags takes to give up a disconnected agent, with a margin.
-const DISCONNECTION_MAX: Duration = Duration::from_secs(90);
 
 /// The parts of the inventory to request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -74,8 +72,6 @@ pub(crate) struct KnownAgent {
     pub(crate) is_active: bool,
     /// Whether the master cannot pass on a request to kill a task.
     pub(crate) is_disconnected: bool,
-    /// Since when every response has listed it as inactive, and not as deactivated.
-    inactive_since: Option<Time>,
     pub(crate) attributes: Attributes,
 }
 
@@ -191,13 +187,10 @@ impl Inventory {
     ) {
         self.error = None;
         self.read_at = Some(requested_at);
-        let earlier = std::mem::take(&mut self.agents);
+        self.agents.clear();
         self.volumes.clear();
         for agent in response.agents {
             self.add_agent(agent);
-        }
-        if directory.is_none() {
-            self.infer_deactivations(&earlier, requested_at);
         }
         self.absent_agents.clear();
         self.features = None;
@@ -210,15 +203,6 @@ impl Inventory {
         for info in response.recovered_agents {
             let expected = AbsentAgent { state: State::Expected, hostname: info.hostname, since: None };
             self.absent_agents.insert(info.id.unwrap_or_default().value, expected);
-        }
-    }
-
-    /// A master before release 0.1.3 lists a deactivated agent like a disconnected one, but gives up only the latter.
-    fn infer_deactivations(&mut self, earlier: &BTreeMap<String, KnownAgent>, now: Time) {
-        for (id, agent) in self.agents.iter_mut().filter(|(_, agent)| agent.is_disconnected) {
-            let since = earlier.get(id).and_then(|agent| agent.inactive_since).unwrap_or(now);
-            agent.inactive_since = Some(since);
-            agent.is_disconnected = now < since + DISCONNECTION_MAX;
         }
     }
 
@@ -299,7 +283,6 @@ impl Inventory {
             address: ip_of_pid(agent.pid()).unwrap_or(&info.hostname).to_owned(),
             is_active: agent.active && !agent.deactivated(),
             is_disconnected: !agent.active && !agent.deactivated(),
-            inactive_since: None,
             attributes: Attributes::new(&info.hostname, info.domain.as_ref(), &info.attributes),
         };
         self.agents.insert(id, known);

@@ -516,20 +516,21 @@ fn system_update_does_not_rely_on_a_task_that_is_healthy_between_crashes() {
 }
 
 #[test]
-fn master_of_0_1_2_delays_a_rollout_only_as_long_as_an_inactive_agent_may_be_disconnected() {
+fn rollout_waits_for_any_inactive_agent_of_a_0_1_2_master_until_that_is_upgraded() {
+    use RolloutState::{InProgress, Succeeded};
     for kind in ["kind = 'system'", "count = 1"] {
-        for condition in [Condition::Deactivated, Condition::Disconnected] {
+        for (condition, outcome) in
+            [(Condition::Deactivated, Succeeded), (Condition::Disconnected, InProgress)]
+        {
             let mut harness = Harness::new(&["a"]);
             harness.cluster.lacks_directory = true;
             harness.apply(&format!("{kind}; command = 'old'; {SERVICE}")).run(60);
             harness.apply(&format!("{kind}; command = 'new'; {SERVICE}")).run(10);
-            harness.set("a", condition).run(75);
-            assert_eq!(harness.summary().rollout.state, RolloutState::InProgress, "{kind}, {condition:?}");
-            if condition == Condition::Disconnected {
-                harness.set("a", Condition::Normal);
-            }
+            harness.set("a", condition).run(300);
+            assert_eq!(harness.summary().rollout.state, InProgress, "{kind}, {condition:?}");
+            harness.cluster.lacks_directory = false;
             harness.run(45);
-            assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "{kind}, {condition:?}");
+            assert_eq!(harness.summary().rollout.state, outcome, "{kind}, {condition:?}");
         }
     }
 }
