@@ -49,6 +49,10 @@ pub(crate) fn serial_beyond_earlier_tasks(now: Time) -> u64 {
 }
 
 impl Identity {
+    fn owns(&self, task: &v1::Task) -> bool {
+        self.framework_id.as_ref() == Some(&task.framework_id.value)
+    }
+
     /// Returns a serial number that exceeds those of the tasks that lost entries may have launched.
     pub(crate) fn serial_beyond_lost_tasks(&self, now: Time) -> u64 {
         let by_time = serial_beyond_earlier_tasks(now);
@@ -135,9 +139,7 @@ impl Scheduler {
     }
 
     fn review_rollouts_of_0_1_2(&mut self, tasks: &[v1::Task]) {
-        let framework_id = self.state.identity.framework_id.as_ref();
-        let own: Vec<_> =
-            tasks.iter().filter(|task| Some(&task.framework_id.value) == framework_id).collect();
+        let own: Vec<_> = tasks.iter().filter(|task| self.state.identity.owns(task)).collect();
         for (name, job) in self.state.jobs.iter_mut().filter(|(_, job)| job.needs_listed_tasks()) {
             job.review_listed_tasks(name, &own);
         }
@@ -146,8 +148,7 @@ impl Scheduler {
     /// Accepts the log if it has launched all tasks of its framework, and otherwise asks for their details.
     fn look_for_inherited_tasks(&mut self, tasks: &[v1::Task], now: Time) {
         let identity = &self.state.identity;
-        let own =
-            tasks.iter().filter(|task| Some(&task.framework_id.value) == identity.framework_id.as_ref());
+        let own = tasks.iter().filter(|task| identity.owns(task));
         let mut names = own.filter_map(|task| TaskName::parse(&task.task_id.value));
         if names.all(|name| identity.has_launched(name.serial)) {
             self.finish_verification(now);
@@ -170,8 +171,7 @@ impl Scheduler {
         let has_taken_over = self.take_over_predecessor(frameworks, &tasks, now);
         self.find_stranded_tasks(&tasks, now);
         let logged = self.state.identity.clone();
-        let own =
-            tasks.into_iter().filter(|task| Some(&task.framework_id.value) == logged.framework_id.as_ref());
+        let own = tasks.into_iter().filter(|task| logged.owns(task));
         let found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
         let is_behind =
             logged.is_backup || has_taken_over || found.iter().any(|task| logged.is_unaware_of(task.serial));
