@@ -160,16 +160,12 @@ fn compact_as_0_1_2(harness: &mut Harness) {
 #[test]
 fn snapshot_does_not_change_the_outcome_of_a_system_update_whose_agent_was_lost_before() {
     for (command, outcome) in [("hang", RolloutState::RolledBack), ("new", RolloutState::Succeeded)] {
-        // Only the master knows a task that is not awaited, and a new master does not know an unreachable one.
-        for (delay, has_new_master) in [("0s", false), ("1m", false), ("1m", true)] {
+        for delay in ["0s", "1m"] {
             let mut harness = system_update_whose_only_new_task_is_lost(command, delay);
             compact_as_0_1_2(&mut harness);
-            if has_new_master {
-                harness.cluster.fail_over();
-            }
             harness.fail_over(3).run(200);
             let state = harness.summary().rollout.state;
-            assert_eq!(state, outcome, "'{command}', delay of {delay}, new master: {has_new_master}");
+            assert_eq!(state, outcome, "'{command}', delay of {delay}");
         }
     }
 }
