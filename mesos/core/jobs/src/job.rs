@@ -46,8 +46,10 @@ pub(crate) struct Job {
     pub(crate) rivals: Vec<(Key, Task)>,
     /// Whether this leader has given up the run numbers that lost entries may have used.
     pub(crate) has_skipped_runs: bool,
-    /// Empty once this server leads.
+    /// What the log has shown of a rollout of 0.1.2.
     pub(crate) replayed: ReplayedRollout,
+    /// Since when no task has worked, after a provisional success of the rollout.
+    pub(crate) failing_since: Option<Time>,
 }
 
 /// Which instances a service should have.

@@ -20,6 +20,7 @@ use stout::Time;
 use crate::adoption::Found;
 use crate::inventory::{ClusterView, InventoryError, Scope};
 use crate::scheduler::Scheduler;
+use crate::service::Listing;
 use crate::state::Identity;
 use crate::task::{Presence, TaskName};
 use crate::update::Verdict;
@@ -96,7 +97,7 @@ impl Scheduler {
                 let frameworks = get_frameworks.unwrap_or_default().frameworks;
                 let tasks = all_tasks(get_tasks.unwrap_or_default());
                 if sent.scope == Scope::Everything {
-                    self.review_rollouts_of_0_1_2(&tasks);
+                    self.review_rollouts_of_0_1_2(&tasks, now);
                 }
                 match sent.scope {
                     Scope::Agents if self.has_news_for_wait(now) || self.has_news_of_given_up_agents() => {
@@ -138,10 +139,12 @@ impl Scheduler {
         }
     }
 
-    fn review_rollouts_of_0_1_2(&mut self, tasks: &[v1::Task]) {
-        let own: Vec<_> = tasks.iter().filter(|task| self.state.identity.owns(task)).collect();
+    fn review_rollouts_of_0_1_2(&mut self, tasks: &[v1::Task], now: Time) {
+        let identity = &self.state.identity;
+        let own = tasks.iter().filter(|task| identity.owns(task));
+        let listing = Listing { tasks: own.collect(), last_serial: identity.launches };
         for (name, job) in self.state.jobs.iter_mut().filter(|(_, job)| job.needs_listed_tasks()) {
-            job.review_listed_tasks(name, &own);
+            job.review_listed_tasks(name, &listing, now);
         }
     }
 

@@ -11,7 +11,7 @@ use crate::header::Goal;
 use crate::instance::Outcome;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::service::Evidence;
+use crate::service::{Evidence, ReplayedRollout};
 use crate::step::Step;
 use crate::task::Task;
 
@@ -116,6 +116,8 @@ enum Failure {
     TooManyFailedTasks,
     NoProgress,
     NoAgentLeft,
+    /// The tasks have not confirmed a provisional success.
+    NoTaskWorks,
 }
 
 impl Job {
@@ -147,6 +149,8 @@ impl Job {
     fn start_over(&mut self, now: Time) {
         self.progress = Progress::new(now);
         self.header.edit().evidence = Evidence::None;
+        self.replayed = ReplayedRollout::default();
+        self.failing_since = None;
         self.shortage.clear();
         let is_service = self.is_service();
         if is_service {
@@ -234,6 +238,10 @@ impl Job {
         }
     }
 
+    pub(crate) fn revoke_success(&mut self, inventory: &Inventory, step: &mut Step) {
+        self.fail_rollout(Failure::NoTaskWorks, inventory, step);
+    }
+
     fn fail_rollout(&mut self, failure: Failure, inventory: &Inventory, step: &mut Step) {
         let error = self.describe_failure(failure, inventory, step);
         if let Some(cause) = &self.header.rollback_cause {
@@ -273,6 +281,14 @@ impl Job {
                     "its agents were deactivated or lost during the rollout; see 'mesos agents'".to_owned()
                 });
                 ("has no healthy task, and no active agent is left".to_owned(), Some(cause))
+            }
+            Failure::NoTaskWorks => {
+                let mut failing = self.wanted_instances().filter(|instance| instance.failures > 0);
+                let exit = failing.find_map(|instance| Some(instance.last_exit.as_ref()?.message.clone()));
+                (
+                    "has no healthy task on its active agents".to_owned(),
+                    exit.or_else(|| self.first_unready_instance()),
+                )
             }
             Failure::NoProgress => {
                 let timeout = stout::duration::format(self.spec().update.timeout.0);

@@ -7,6 +7,7 @@ mod evidence;
 mod listed_evidence;
 mod observation;
 mod pass;
+mod provisional;
 mod replayed_evidence;
 
 use std::time::Duration;
@@ -20,6 +21,7 @@ use crate::rollout::RolloutState;
 use crate::spec::Kind;
 use crate::step::Step;
 pub(crate) use evidence::Evidence;
+pub(crate) use listed_evidence::Listing;
 use pass::{Decision, Pass, Passes, Stage};
 pub(crate) use replayed_evidence::ReplayedRollout;
 
@@ -97,6 +99,7 @@ impl Job {
                 self.finish_rollout(step);
             }
         }
+        self.review_provisional_success(pass, inventory, step);
     }
 
     fn census(&self, passes: &Passes) -> Census {

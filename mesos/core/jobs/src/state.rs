@@ -120,6 +120,7 @@ impl State {
     /// Fails if it has an unknown format.
     pub fn replay(&mut self, entry: &[u8]) -> Result<(), serde_json::Error> {
         let records: Vec<Record> = serde_json::from_slice(entry)?;
+        let is_snapshot = matches!(records.first(), Some(Record::Reset));
         for record in records {
             match record {
                 // The entries before a snapshot remain until the log is truncated.
@@ -131,11 +132,12 @@ impl State {
                     self.newer_records.note(&name, &header);
                     let header = Header::from_stored(*header);
                     let job = self.jobs.entry(name).or_default();
-                    job.note_replayed_header(&header);
+                    job.note_replayed_header(&header, is_snapshot);
                     job.header = Tracked::new(header);
                 }
                 Record::Instances(name, changes) => {
                     let job = self.jobs.entry(name).or_default();
+                    job.note_replayed_tasks(&changes);
                     job.instances.replay(changes);
                     job.note_replayed_instances();
                 }

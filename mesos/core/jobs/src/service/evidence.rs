@@ -17,7 +17,7 @@ use crate::task::Task;
 /// The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Evidence {
-    /// No task has started or stopped for the change, or an older server has dropped the record.
+    /// No task has started or stopped for the change.
     #[default]
     None,
     /// None of the latest new tasks was reliably healthy, or an old task was stopped and none has started.
@@ -28,6 +28,8 @@ pub(crate) enum Evidence {
     Unconfirmed,
     /// One has passed its observation.
     Passed,
+    /// One may have done so under a server of 0.1.2, which does not record that. See `provisional`.
+    MayHavePassed,
 }
 
 impl Instance {
@@ -59,6 +61,8 @@ impl Job {
         let current = || self.matching_instances(inventory).flat_map(|it| it.tasks_on_trial(revision));
         let evidence = if current().any(|task| task.has_served_for(pass.observation, pass.now)) {
             Evidence::Passed
+        } else if earlier == Evidence::MayHavePassed {
+            earlier
         } else if self.matching_instances(inventory).any(|it| it.is_reliably_healthy(revision)) {
             Evidence::Healthy { failures: self.header.rollout.failures }
         } else if current().next().is_some() || has_begun && earlier == Evidence::None {
@@ -123,6 +127,7 @@ impl Job {
             self.progress = Progress::new(step.now);
         } else if !has_failed {
             self.finish_rollout(step);
+            self.warn_if_provisional(step);
         } else if self.header.evidence == Evidence::Unconfirmed && step.now < deadline {
             step.wake_at(deadline);
         } else {
@@ -137,6 +142,7 @@ impl Job {
             Evidence::None => rollout.failures > 0 || rollout.error.is_some(),
             Evidence::NotHealthy | Evidence::Unconfirmed => true,
             Evidence::Healthy { failures } => rollout.failures > failures || rollout.error.is_some(),
+            Evidence::MayHavePassed => rollout.error.is_some(),
             Evidence::Passed => false,
         }
     }

@@ -1,10 +1,11 @@
 //! Completes the [`Evidence`] of a rollout of 0.1.2 from the tasks that the master lists.
 //!
-//! The log of that release leaves two doubts that `replayed_evidence` cannot resolve: a snapshot hides the tasks that
-//! have already left the job, and a task that a drain kills is stored like one that fails its health check. A master
-//! keeps the statuses of such tasks until it fails over.
+//! The log of that release leaves doubts that `replayed_evidence` cannot resolve: it has no times, a snapshot hides the
+//! tasks that have already left the job, and a task that a drain kills is stored like one that fails its health check.
+//! A master keeps the statuses of such tasks until it fails over.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use mesos_api::v1::{self, TaskState, TaskStatus};
 use mesos_task_options::labels;
@@ -31,9 +32,7 @@ struct Departure<'a> {
 impl<'a> Departure<'a> {
     /// Returns `None` for a task that still runs and is not being killed.
     fn of(info: &'a v1::Task, spec: &Spec) -> Option<Self> {
-        let ends_trial =
-            |it: &&TaskStatus| it.state() == TaskState::TaskKilling || Presence::of(it) != Presence::Live;
-        let last = info.statuses.last().filter(ends_trial)?;
+        let last = info.statuses.last().filter(|status| ends_trial(status))?;
         let stored = StoredTask {
             has_health_check: spec.health.is_some(),
             has_readiness_check: spec.readiness.is_some(),
@@ -48,7 +47,7 @@ impl<'a> Departure<'a> {
                 phase_began = status.timestamp();
             }
         }
-        let first = info.statuses.iter().rev().take_while(ends_trial).last()?;
+        let first = info.statuses.iter().rev().take_while(|status| ends_trial(status)).last()?;
         let has_lasted = phase_began + spec.observation_time().as_secs_f64() <= first.timestamp();
         Some(Self {
             agent: &info.agent_id.value,
@@ -60,21 +59,61 @@ impl<'a> Departure<'a> {
     }
 }
 
+fn ends_trial(status: &TaskStatus) -> bool {
+    status.state() == TaskState::TaskKilling || Presence::of(status) != Presence::Live
+}
+
 fn is_kill(state: TaskState) -> bool {
     matches!(state, TaskState::TaskKilling | TaskState::TaskKilled)
 }
 
-/// Returns the tasks that a job has launched since its last one with another definition.
-fn latest_tasks<'a>(job: &str, definition: &str, listed: &[&'a v1::Task]) -> Vec<&'a v1::Task> {
-    let mut by_serial = BTreeMap::new();
-    for info in listed {
-        let name = TaskName::parse(&info.task_id.value);
-        if let Some(name) = name.filter(|it| it.job == job && it.member.is_none()) {
-            by_serial.insert(name.serial, *info);
+/// Returns whether the statuses leave room for an observation. The master keeps only the latest of each state.
+fn may_have_passed(info: &v1::Task, spec: &Spec, now: Time) -> bool {
+    use TaskState::{TaskDropped, TaskError, TaskFailed, TaskRunning, TaskStaging};
+    let Some(first) = info.statuses.first().filter(|status| !ends_trial(status)) else {
+        // Either it has never started, or a new master has missed that.
+        return !matches!(info.state(), TaskStaging | TaskDropped | TaskError | TaskFailed);
+    };
+    let end = info.statuses.iter().rev().take_while(|status| ends_trial(status)).last();
+    let end = end.map_or(now.as_secs_f64(), TaskStatus::timestamp);
+    let is_checked =
+        |it: &TaskStatus| it.state() == TaskRunning && (it.healthy.is_some() || spec.health.is_none());
+    info.statuses.iter().any(is_checked) && first.timestamp() + spec.observation_time().as_secs_f64() <= end
+}
+
+/// The tasks of the server's framework that the master lists.
+pub(crate) struct Listing<'a> {
+    pub(crate) tasks: Vec<&'a v1::Task>,
+    /// The highest serial number that the log has used.
+    pub(crate) last_serial: u64,
+}
+
+impl<'a> Listing<'a> {
+    /// Returns the main tasks of a job by their serial numbers.
+    fn of_job(&self, job: &str) -> BTreeMap<u64, &'a v1::Task> {
+        let mut by_serial = BTreeMap::new();
+        for info in &self.tasks {
+            let name = TaskName::parse(&info.task_id.value);
+            if let Some(name) = name.filter(|it| it.job == job && it.member.is_none()) {
+                by_serial.insert(name.serial, *info);
+            }
         }
+        by_serial
     }
-    let is_new = |info: &&v1::Task| labels::value(info.labels.as_ref(), DEFINITION_LABEL) == Some(definition);
-    by_serial.into_values().rev().take_while(is_new).collect()
+
+    /// Returns whether the master has forgotten no task, of any job, with one of these serial numbers.
+    fn has_all(&self, mut serials: RangeInclusive<u64>) -> bool {
+        let names = self.tasks.iter().filter_map(|info| TaskName::parse(&info.task_id.value));
+        let known: BTreeSet<_> = names.map(|name| name.serial).collect();
+        serials.all(|serial| known.contains(&serial))
+    }
+}
+
+/// The tasks that a job has launched since its last one that is not known to be new.
+struct NewTasks<'a> {
+    tasks: Vec<&'a v1::Task>,
+    /// Whether the rollout has had no others.
+    is_complete: bool,
 }
 
 /// Returns what the last of the new tasks has shown.
@@ -89,13 +128,12 @@ impl Job {
     /// Returns whether the master's tasks may show more of the rollout than the log does.
     pub(crate) fn needs_listed_tasks(&self) -> bool {
         self.is_open_system_rollout_of_0_1_2()
-            && matches!(self.header.evidence, Evidence::None | Evidence::NotHealthy)
+            && matches!(self.header.evidence, Evidence::None | Evidence::NotHealthy | Evidence::MayHavePassed)
     }
 
-    /// Corrects the evidence, given the job's name and the tasks of the server's framework.
-    pub(crate) fn review_listed_tasks(&mut self, name: &str, listed: &[&v1::Task]) {
-        let Some(definition) = self.distinct_fingerprint() else { return };
-        let new_tasks = latest_tasks(name, &definition, listed);
+    /// Corrects the evidence, given the job's name.
+    pub(crate) fn review_listed_tasks(&mut self, name: &str, listing: &Listing<'_>, now: Time) {
+        let NewTasks { tasks: new_tasks, is_complete } = self.new_tasks(name, listing);
         let killed = new_tasks.iter().filter(|info| is_kill(info.state()));
         let killed: BTreeSet<_> = killed.map(|info| &info.task_id.value).collect();
         let departures: Vec<_> =
@@ -107,14 +145,31 @@ impl Job {
             self.header.edit().evidence = Evidence::Passed;
             return;
         }
-        // The status updates decide about the tasks that the job still has.
-        let revision = self.header.current.revision;
-        if self.instances.values().any(|instance| instance.tasks_on_trial(revision).next().is_some()) {
+        let leaves_doubt =
+            !is_complete || new_tasks.iter().any(|info| may_have_passed(info, self.spec(), now));
+        if new_tasks.is_empty() || leaves_doubt && self.header.evidence == Evidence::MayHavePassed {
             return;
         }
-        if let Some(evidence) = evidence_of(&departures, self.header.rollout.failures) {
-            self.header.edit().evidence = evidence;
-        }
+        // The tasks that the job still has will correct this.
+        let evidence = evidence_of(&departures, self.header.rollout.failures);
+        self.header.edit().evidence = evidence.unwrap_or(Evidence::NotHealthy);
+    }
+
+    fn new_tasks<'a>(&self, name: &str, listing: &Listing<'a>) -> NewTasks<'a> {
+        let logged = &self.replayed.new_tasks;
+        let definition = self.distinct_fingerprint();
+        let is_new = |info: &v1::Task| {
+            let label = labels::value(info.labels.as_ref(), DEFINITION_LABEL);
+            label.is_some() && label == definition.as_deref() || logged.contains(&info.task_id.value)
+        };
+        let by_serial = listing.of_job(name);
+        let last_other = by_serial.iter().rfind(|(_, info)| !is_new(info)).map_or(0, |(serial, _)| *serial);
+        let tasks: Vec<_> = by_serial.into_values().rev().take_while(|info| is_new(info)).collect();
+        let ids: BTreeSet<_> = tasks.iter().map(|info| &info.task_id.value).collect();
+        let has_logged = logged.iter().all(|id| ids.contains(id));
+        let has_hidden = !self.replayed.is_start_hidden
+            || definition.is_some() && listing.has_all(last_other.saturating_add(1)..=listing.last_serial);
+        NewTasks { tasks, is_complete: has_logged && has_hidden }
     }
 
     /// Returns the label of the current definition, unless the tasks of another revision have it too.

@@ -2,15 +2,16 @@
 //!
 //! That release stores neither the evidence nor the time of a version, and forgets an instance with its agent. The
 //! entries of its log since the last snapshot still show the tasks, and `listed_evidence` adds what the master knows.
-//! If neither shows a new task or an old one that has made way, the version counts as untried, as it does for 0.1.2.
+//! `provisional` decides if doubt remains.
 
 use std::collections::BTreeSet;
 
-use super::{CRASH_LOOP_FAILURES, Evidence};
+use super::Evidence;
 use crate::header::Header;
 use crate::instance::{Instance, Key};
 use crate::job::Job;
 use crate::spec::Kind;
+use crate::task::Task;
 
 /// What the entries of the log have shown of a system job's latest rollout.
 #[derive(Debug, Default)]
@@ -18,20 +19,37 @@ pub(crate) struct ReplayedRollout {
     evidence: Evidence,
     /// The instances that have had a running task since it began.
     occupied: BTreeSet<Key>,
+    /// Whether it began before the last snapshot.
+    pub(super) is_start_hidden: bool,
+    /// The IDs of its new tasks.
+    pub(super) new_tasks: BTreeSet<String>,
 }
 
 impl Job {
     /// Takes note of a header from the log, before it replaces the present one.
-    pub(crate) fn note_replayed_header(&mut self, next: &Header) {
+    pub(crate) fn note_replayed_header(&mut self, next: &Header, is_snapshot: bool) {
         if next.current.spec.kind != Kind::System {
             return;
         }
         if next.rollout.id != self.header.rollout.id {
-            self.replayed = ReplayedRollout::default();
+            self.replayed = ReplayedRollout { is_start_hidden: is_snapshot, ..ReplayedRollout::default() };
             self.note_occupied_instances();
         } else if self.header.evidence != Evidence::None {
             // After a downgrade, the next header lacks it.
             self.replayed.evidence = self.header.evidence;
+        }
+    }
+
+    /// Takes note of the new tasks in an entry of the log.
+    pub(crate) fn note_replayed_tasks(&mut self, changes: &[(Key, Option<Instance>)]) {
+        if !self.is_open_system_rollout_of_0_1_2() {
+            return;
+        }
+        let revision = self.header.current.revision;
+        for instance in changes.iter().filter_map(|(_, instance)| instance.as_ref()) {
+            let missing = instance.missing.iter().map(|missing| &missing.task);
+            let new_tasks = instance.tasks.iter().chain(missing).filter(|task| task.revision == revision);
+            self.replayed.new_tasks.extend(new_tasks.map(|task| task.id.clone()));
         }
     }
 
@@ -42,13 +60,12 @@ impl Job {
         }
         self.note_occupied_instances();
         let revision = self.header.current.revision;
-        let assigned = || self.instances.values().filter(|instance| instance.agent.is_some());
-        if assigned().any(|instance| instance.is_reliably_healthy(revision)) {
-            self.replayed.evidence = Evidence::Healthy { failures: self.header.rollout.failures };
-        } else if assigned().any(|instance| instance.tasks_on_trial(revision).next().is_some()) {
+        let tasks = || self.instances.values().flat_map(|instance| instance.tasks_on_trial(revision));
+        // The log has no times, so any healthy task may have passed its observation, as may one that a snapshot hides.
+        if self.replayed.is_start_hidden || tasks().any(Task::is_healthy) {
+            self.replayed.evidence = Evidence::MayHavePassed;
+        } else if self.replayed.evidence != Evidence::MayHavePassed && tasks().next().is_some() {
             self.replayed.evidence = Evidence::NotHealthy;
-        } else if self.replayed.evidence == Evidence::None {
-            self.replayed.evidence = self.evidence_of_missing_tasks();
         }
     }
 
@@ -57,24 +74,10 @@ impl Job {
         self.replayed.occupied.extend(occupied.map(|(key, _)| *key));
     }
 
-    /// A snapshot shows the last phase of the tasks that were lost before it, while they are awaited.
-    fn evidence_of_missing_tasks(&self) -> Evidence {
-        let mut evidence = Evidence::None;
-        for instance in self.instances.values() {
-            let missing = instance.missing.iter().map(|missing| &missing.task);
-            for task in missing.filter(|task| task.is_current(self.header.current.revision)) {
-                if task.is_healthy() && instance.failures < CRASH_LOOP_FAILURES {
-                    return Evidence::Healthy { failures: self.header.rollout.failures };
-                }
-                evidence = Evidence::NotHealthy;
-            }
-        }
-        evidence
-    }
-
     /// Stores what the log has shown, once this server leads.
     pub(crate) fn store_replayed_evidence(&mut self) {
-        let ReplayedRollout { evidence, occupied } = std::mem::take(&mut self.replayed);
+        let evidence = std::mem::take(&mut self.replayed.evidence);
+        let occupied = std::mem::take(&mut self.replayed.occupied);
         if !self.lacks_stored_evidence() {
             return;
         }

@@ -11,7 +11,7 @@ use crate::harness::{Condition, Harness};
 const SERVICE: &str = "update.healthy_for = '20s'; update.timeout = '40s'";
 
 /// Removes the fields that describe a rollout and that a server of 0.1.2 does not write.
-fn reduce_log_to_0_1_2(harness: &mut Harness) {
+pub(crate) fn reduce_log_to_0_1_2(harness: &mut Harness) {
     fn reduce(value: &mut serde_json::Value) {
         match value {
             serde_json::Value::Array(items) => items.iter_mut().for_each(reduce),
@@ -152,7 +152,7 @@ fn upgrade_does_not_change_the_outcome_of_a_system_update_whose_agent_was_lost_b
 }
 
 /// Replaces the log with a snapshot, as 0.1.2 would have written it.
-fn compact_as_0_1_2(harness: &mut Harness) {
+pub(crate) fn compact_as_0_1_2(harness: &mut Harness) {
     harness.log = vec![harness.scheduler.snapshot().encode()];
     reduce_log_to_0_1_2(harness);
 }

@@ -1,0 +1,70 @@
+//! Decides a system rollout that 0.1.2 has begun, if no active agent is left and a new task may have passed.
+//!
+//! A good and a broken version can leave the same log, and a new master knows neither's lost tasks. A rollback would
+//! therefore undo good versions that succeed with 0.1.2, and a final success would keep broken ones. So the rollout
+//! succeeds, as it does with that release, and the next tasks of the version confirm or revoke that.
+
+use super::Evidence;
+use super::pass::Pass;
+use crate::instance::{Instance, Outcome};
+use crate::inventory::Inventory;
+use crate::job::Job;
+use crate::rollout::RolloutState;
+use crate::step::Step;
+
+impl Instance {
+    /// Returns the number of its consecutive failures, if they are those of a revision.
+    fn failures_of(&self, revision: u64) -> u32 {
+        if self.last_exit.as_ref().is_some_and(|exit| exit.revision == revision) { self.failures } else { 0 }
+    }
+}
+
+impl Job {
+    fn has_provisional_success(&self) -> bool {
+        let header = &self.header;
+        header.evidence == Evidence::MayHavePassed
+            && header.rollout.state == RolloutState::Succeeded
+            && !header.is_revision_stable()
+    }
+
+    pub(super) fn warn_if_provisional(&self, step: &mut Step) {
+        if self.has_provisional_success() {
+            step.warn(format!(
+                "job '{}' has no active agent, and the earlier job server has not recorded whether version {} works: \
+                 its rollout can still fail if none of its next tasks works",
+                self.spec().name,
+                self.header.current.number
+            ));
+        }
+    }
+
+    /// Confirms a provisional success once a task has passed its observation, and revokes it if none works.
+    pub(super) fn review_provisional_success(&mut self, pass: &Pass, inventory: &Inventory, step: &mut Step) {
+        if !self.has_provisional_success() {
+            return;
+        }
+        if self.instances.values().any(|it| pass.has_current_task_that_served(it, pass.observation)) {
+            self.header.edit().evidence = Evidence::Passed;
+            return;
+        }
+        let revision = self.header.current.revision;
+        let is_tried =
+            |it: &Instance| it.failures_of(revision) > 0 || it.tasks_on_trial(revision).next().is_some();
+        let is_failing = step.is_subscribed
+            && self.wanted_instances().any(is_tried)
+            && !self.instances.values().any(|it| it.is_reliably_healthy(revision));
+        self.failing_since = is_failing.then(|| self.failing_since.unwrap_or(step.now));
+        let Some(since) = self.failing_since else { return };
+        let update = &pass.spec.update;
+        let failures: u32 = self.wanted_instances().map(|it| it.failures_of(revision)).sum();
+        let has_given_up = self.wanted_instances().any(|it| it.outcome == Some(Outcome::Failed));
+        let deadline = since + update.timeout.0;
+        let has_failed = failures >= update.max_failures || has_given_up || deadline <= step.now;
+        // A task that is healthy after its crashes may yet pass.
+        if has_failed && !self.tasks().any(|task| task.is_healthy() && task.is_current(revision)) {
+            self.revoke_success(inventory, step);
+        } else {
+            step.wake_at(deadline);
+        }
+    }
+}

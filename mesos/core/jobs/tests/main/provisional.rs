@@ -1,0 +1,316 @@
+//! System rollouts of 0.1.2 that have no active agent left, with every combination of lost records.
+
+use std::time::Duration;
+
+use mesos_api::v1::TaskState;
+use mesos_jobs::RolloutState::{self, InProgress, RolledBack, Succeeded};
+use mesos_resources::Resources;
+
+use crate::harness::{Condition, Harness};
+use crate::system_upgrade::{compact_as_0_1_2, reduce_log_to_0_1_2};
+
+const JOB: &str =
+    "kind = 'system'; health.command = 'true'; update.healthy_for = '30s'; update.timeout = '2m'";
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Version {
+    Good,
+    /// It crashes twice, and then passes its observation.
+    SlowToSettle,
+    /// It passes its observation, and then crashes with its host.
+    OnFailingHost,
+    NeverHealthy,
+    /// It is healthy, and then fails its checks.
+    Lapsing,
+    /// It is healthy between its crashes.
+    Crashing,
+}
+
+impl Version {
+    const ALL: [Self; 6] = [
+        Self::Good,
+        Self::SlowToSettle,
+        Self::OnFailingHost,
+        Self::NeverHealthy,
+        Self::Lapsing,
+        Self::Crashing,
+    ];
+
+    fn is_good(self) -> bool {
+        matches!(self, Self::Good | Self::SlowToSettle | Self::OnFailingHost)
+    }
+}
+
+/// What happens to the only agent that has a new task.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Departure {
+    Drained,
+    StillDraining,
+    Lost,
+    LostWhileDraining,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Case {
+    version: Version,
+    departure: Departure,
+    is_compacted: bool,
+    has_new_master: bool,
+    /// The tasks of such a definition have no label that identifies it.
+    has_secret: bool,
+}
+
+impl Case {
+    fn all() -> Vec<Self> {
+        use Departure::{Drained, Lost, LostWhileDraining, StillDraining};
+        let mut cases = Vec::new();
+        for version in Version::ALL {
+            for departure in [Drained, StillDraining, Lost, LostWhileDraining] {
+                cases.extend((0..8).map(|bits| Self {
+                    version,
+                    departure,
+                    is_compacted: bits & 1 != 0,
+                    has_new_master: bits & 2 != 0,
+                    has_secret: bits & 4 != 0,
+                }));
+            }
+        }
+        cases
+    }
+
+    /// Returns the rollout just before the upgrade. The old task on the excluded agent `b` is slow to stop, and keeps it open.
+    fn prepare(self) -> Harness {
+        let secret = if self.has_secret { "; secrets.KEY.value = 'x'" } else { "" };
+        let command = if self.version == Version::NeverHealthy { "hang" } else { "new" };
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.cluster.lists_statuses = true;
+        harness.cluster.has_executors = true;
+        harness.apply(&format!("command = 'old'; {JOB}{secret}")).run(90);
+        harness.cluster.kill_delay = Duration::from_secs(600);
+        harness
+            .apply(&format!("command = '{command}'; {JOB}{secret}; placement.attributes.zone = 'a'"))
+            .run(5);
+        finish_kills(&mut harness, "a", 10);
+        match self.version {
+            Version::Good | Version::NeverHealthy => {}
+            Version::SlowToSettle => {
+                crash(&mut harness, 8);
+                crash(&mut harness, 40);
+            }
+            Version::OnFailingHost => {
+                harness.run(30);
+                crash(&mut harness, 0);
+            }
+            Version::Lapsing => lapse(&mut harness, "a"),
+            Version::Crashing => {
+                crash(&mut harness, 8);
+                crash(&mut harness, 8);
+            }
+        }
+        if self.departure != Departure::Lost {
+            harness.set("a", Condition::Deactivated).cluster.begin_drain("a");
+            harness.run(2);
+        }
+        if self.departure == Departure::Drained {
+            finish_kills(&mut harness, "a", 12);
+        }
+        if matches!(self.departure, Departure::Lost | Departure::LostWhileDraining) {
+            harness.set("a", Condition::Unreachable).run(12);
+        }
+        assert_eq!(harness.summary().rollout.state, InProgress, "{self:?}");
+        harness
+    }
+
+    /// Returns the rollout after the upgrade.
+    fn upgraded(self) -> Harness {
+        let mut harness = self.prepare();
+        if self.is_compacted {
+            compact_as_0_1_2(&mut harness);
+        } else {
+            reduce_log_to_0_1_2(&mut harness);
+        }
+        if self.has_new_master {
+            harness.cluster.fail_over();
+        }
+        replace_server(&mut harness);
+        harness
+    }
+
+    /// Returns whether the log or the master shows that no task has passed its observation.
+    fn has_record_of_fault(self) -> bool {
+        let is_listed = !self.has_new_master && (!self.is_compacted || !self.has_secret);
+        match self.version {
+            Version::Good | Version::SlowToSettle | Version::OnFailingHost => false,
+            Version::NeverHealthy => is_listed || !self.is_compacted,
+            Version::Lapsing | Version::Crashing => is_listed,
+        }
+    }
+}
+
+fn finish_kills(harness: &mut Harness, agent: &str, then_wait: u64) {
+    for task in harness.cluster.tasks_on(agent) {
+        harness.end_task(&task, TaskState::TaskKilled);
+    }
+    harness.run(then_wait);
+}
+
+/// Lets another server take over, and then all kills finish.
+fn replace_server(harness: &mut Harness) {
+    harness.fail_over(2).run(10);
+    harness.cluster.kill_delay = Duration::ZERO;
+    if harness.cluster.condition("a").is_registered() {
+        finish_kills(harness, "a", 0);
+    }
+    finish_kills(harness, "b", 150);
+}
+
+fn crash(harness: &mut Harness, then_wait: u64) {
+    let task = harness.cluster.tasks_on("a").remove(0);
+    harness.end_task(&task, TaskState::TaskFailed).run(then_wait);
+}
+
+fn lapse(harness: &mut Harness, agent: &str) {
+    let task = harness.cluster.tasks_on(agent).remove(0);
+    harness.cluster.set_lapsing(&task, true);
+    harness.run(2);
+}
+
+fn add_agent(harness: &mut Harness, name: &str) {
+    harness.cluster.agents.insert(name.to_owned(), Resources::parse("cpus:4;mem:4096", "*").unwrap());
+    harness.run(10);
+}
+
+fn outcome(harness: &Harness) -> (RolloutState, String) {
+    let tasks = harness.cluster.tasks_on("a2");
+    let launch = harness.launches().into_iter().find(|launch| tasks.contains(&launch.task_id.value));
+    let command = launch.and_then(|launch| launch.command.clone()).unwrap_or_default();
+    (harness.summary().rollout.state, command.value().to_owned())
+}
+
+#[test]
+fn good_version_succeeds_and_stays() {
+    for case in Case::all().into_iter().filter(|case| case.version.is_good()) {
+        let mut unchanged = case.prepare();
+        replace_server(&mut unchanged);
+        assert_eq!(unchanged.summary().rollout.state, Succeeded, "without an upgrade: {case:?}");
+        let mut harness = case.upgraded();
+        assert_eq!(harness.summary().rollout.state, Succeeded, "{case:?}");
+        add_agent(&mut harness, "a2");
+        harness.run(150);
+        assert_eq!(outcome(&harness), (Succeeded, "new".to_owned()), "{case:?}");
+    }
+}
+
+#[test]
+fn broken_version_is_rolled_back_at_once_if_a_record_shows_its_fault() {
+    for case in Case::all().into_iter().filter(|case| case.has_record_of_fault()) {
+        assert_eq!(case.upgraded().summary().rollout.state, RolledBack, "{case:?}");
+    }
+}
+
+#[test]
+fn any_other_broken_version_is_rolled_back_when_its_next_task_fails() {
+    let is_in_doubt = |case: &Case| !case.version.is_good() && !case.has_record_of_fault();
+    for case in Case::all().into_iter().filter(is_in_doubt) {
+        let mut harness = case.upgraded();
+        // The doubt must be stored.
+        harness.log = vec![harness.scheduler.snapshot().encode()];
+        harness.fail_over(2).run(30);
+        add_agent(&mut harness, "a2");
+        if case.version == Version::Lapsing {
+            lapse(&mut harness, "a2");
+        }
+        for _ in (0..3).filter(|_| case.version == Version::Crashing) {
+            let task = harness.cluster.tasks_on("a2").remove(0);
+            harness.end_task(&task, TaskState::TaskFailed).run(10);
+        }
+        harness.run(300);
+        assert_eq!(outcome(&harness), (RolledBack, "old".to_owned()), "{case:?}");
+    }
+}
+
+/// This is why no server can decide such a rollout without trying the version again.
+#[test]
+fn log_of_0_1_2_is_the_same_for_a_good_and_a_broken_version() {
+    let log_of = |version| {
+        let departure = Departure::Lost;
+        let case = Case { version, departure, is_compacted: true, has_new_master: true, has_secret: false };
+        let mut harness = case.prepare();
+        compact_as_0_1_2(&mut harness);
+        harness.log
+    };
+    assert_eq!(log_of(Version::Good), log_of(Version::Lapsing));
+}
+
+#[test]
+fn version_that_may_have_passed_is_not_rolled_back_for_the_loss_of_a_later_task() {
+    for has_new_master in [false, true] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.cluster.has_executors = true;
+        harness.cluster.lists_statuses = true;
+        harness.apply(&format!("command = 'old'; {JOB}")).run(90);
+        harness.cluster.kill_delay = Duration::from_secs(20);
+        harness.apply(&format!("command = 'new'; {JOB}; update.parallel = 1")).run(65);
+        assert_eq!(harness.summary().rollout.state, InProgress);
+        reduce_log_to_0_1_2(&mut harness);
+        if has_new_master {
+            harness.cluster.fail_over();
+        }
+        harness.set("a", Condition::Unreachable).set("b", Condition::Unreachable).fail_over(30).run(300);
+        assert_eq!(harness.summary().rollout.state, Succeeded, "new master: {has_new_master}");
+    }
+}
+
+#[test]
+fn success_is_revoked_if_the_version_cannot_start() {
+    for command in ["fail", "unpullable"] {
+        let mut harness = Harness::new(&["b"]);
+        harness.cluster.has_executors = true;
+        harness.apply(&format!("command = 'old'; {JOB}")).run(90);
+        harness.cluster.kill_delay = Duration::from_secs(20);
+        harness.apply(&format!("command = '{command}'; {JOB}; placement.attributes.zone = 'a'")).run(5);
+        compact_as_0_1_2(&mut harness);
+        harness.fail_over(2).run(60);
+        assert_eq!(harness.summary().rollout.state, Succeeded, "{command}");
+        add_agent(&mut harness, "a2");
+        harness.run(300);
+        assert_eq!(outcome(&harness), (RolledBack, "old".to_owned()), "{command}");
+    }
+}
+
+/// Returns a good version whose success is provisional, and whose first task since then runs on `a2`.
+fn provisional_success_with_a_new_agent() -> Harness {
+    let (version, departure) = (Version::Good, Departure::Lost);
+    let mut harness =
+        Case { version, departure, is_compacted: true, has_new_master: true, has_secret: false }.upgraded();
+    add_agent(&mut harness, "a2");
+    harness
+}
+
+#[test]
+fn faulty_agent_does_not_revoke_a_success_while_another_has_a_healthy_task() {
+    let mut harness = provisional_success_with_a_new_agent();
+    let healthy = harness.cluster.tasks_on("a2");
+    harness.set("a3", Condition::DiskFull);
+    add_agent(&mut harness, "a3");
+    harness.run(300);
+    assert_eq!((harness.summary().rollout.state, harness.cluster.tasks_on("a2")), (Succeeded, healthy));
+}
+
+#[test]
+fn drain_of_a_task_that_is_not_healthy_does_not_revoke_a_success() {
+    let mut harness = provisional_success_with_a_new_agent();
+    lapse(&mut harness, "a2");
+    harness.set("a2", Condition::Deactivated).cluster.begin_drain("a2");
+    harness.run(300);
+    assert_eq!(harness.summary().rollout.state, Succeeded);
+}
+
+#[test]
+fn passed_observation_makes_a_success_final() {
+    let mut harness = provisional_success_with_a_new_agent();
+    harness.run(30);
+    lapse(&mut harness, "a2");
+    harness.run(300);
+    assert_eq!(outcome(&harness), (Succeeded, "new".to_owned()));
+}
