@@ -6,16 +6,18 @@
 
 use super::Evidence;
 use super::pass::Pass;
-use crate::instance::{Instance, Outcome};
+use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::rollout::RolloutState;
 use crate::step::Step;
 
 impl Instance {
-    /// Returns the number of its consecutive failures, if they are those of a revision.
-    fn failures_of(&self, revision: u64) -> u32 {
-        if self.last_exit.as_ref().is_some_and(|exit| exit.revision == revision) { self.failures } else { 0 }
+    /// Returns whether it has a task of a revision, or its last one has failed.
+    fn tries(&self, revision: u64) -> bool {
+        let has_failed =
+            self.failures > 0 && self.last_exit.as_ref().is_some_and(|exit| exit.revision == revision);
+        has_failed || self.tasks_on_trial(revision).next().is_some()
     }
 }
 
@@ -38,7 +40,7 @@ impl Job {
         }
     }
 
-    /// Confirms a provisional success once a task has passed its observation, and revokes it if none works.
+    /// Confirms a provisional success once a task has passed its observation, and revokes it if none works in time.
     pub(super) fn review_provisional_success(&mut self, pass: &Pass, inventory: &Inventory, step: &mut Step) {
         if !self.has_provisional_success() {
             return;
@@ -48,20 +50,15 @@ impl Job {
             return;
         }
         let revision = self.header.current.revision;
-        let is_tried =
-            |it: &Instance| it.failures_of(revision) > 0 || it.tasks_on_trial(revision).next().is_some();
         let is_failing = step.is_subscribed
-            && self.wanted_instances().any(is_tried)
+            && self.wanted_instances().any(|it| it.tries(revision))
             && !self.instances.values().any(|it| it.is_reliably_healthy(revision));
         self.failing_since = is_failing.then(|| self.failing_since.unwrap_or(step.now));
         let Some(since) = self.failing_since else { return };
-        let update = &pass.spec.update;
-        let failures: u32 = self.wanted_instances().map(|it| it.failures_of(revision)).sum();
-        let has_given_up = self.wanted_instances().any(|it| it.outcome == Some(Outcome::Failed));
-        let deadline = since + update.timeout.0;
-        let has_failed = failures >= update.max_failures || has_given_up || deadline <= step.now;
+        // Failures alone do not count, because a version that has passed before may fail on some agents, or at first.
+        let deadline = since + pass.spec.update.timeout.0;
         // A task that is healthy after its crashes may yet pass.
-        if has_failed && !self.tasks().any(|task| task.is_healthy() && task.is_current(revision)) {
+        if deadline <= step.now && !self.tasks().any(|task| task.is_healthy() && task.is_current(revision)) {
             self.revoke_success(inventory, step);
         } else {
             step.wake_at(deadline);

@@ -220,9 +220,12 @@ fn any_other_broken_version_is_rolled_back_when_its_next_task_fails() {
         if case.version == Version::Lapsing {
             lapse(&mut harness, "a2");
         }
-        for _ in (0..3).filter(|_| case.version == Version::Crashing) {
-            let task = harness.cluster.tasks_on("a2").remove(0);
-            harness.end_task(&task, TaskState::TaskFailed).run(10);
+        while case.version == Version::Crashing && harness.summary().rollout.state == Succeeded {
+            assert!(harness.launches().len() < 30, "{case:?}");
+            for task in harness.cluster.tasks_on("a2") {
+                harness.end_task(&task, TaskState::TaskFailed);
+            }
+            harness.run(10);
         }
         harness.run(300);
         assert_eq!(outcome(&harness), (RolledBack, "old".to_owned()), "{case:?}");
@@ -295,6 +298,16 @@ fn faulty_agent_does_not_revoke_a_success_while_another_has_a_healthy_task() {
     add_agent(&mut harness, "a3");
     harness.run(300);
     assert_eq!((harness.summary().rollout.state, harness.cluster.tasks_on("a2")), (Succeeded, healthy));
+}
+
+#[test]
+fn failures_before_a_task_works_do_not_revoke_a_success() {
+    let mut harness = provisional_success_with_a_new_agent();
+    for wait in [3, 6, 12, 300] {
+        let task = harness.cluster.tasks_on("a2").remove(0);
+        harness.end_task(&task, TaskState::TaskFailed).run(wait);
+    }
+    assert_eq!(outcome(&harness), (Succeeded, "new".to_owned()));
 }
 
 #[test]
