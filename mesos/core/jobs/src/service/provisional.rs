@@ -56,9 +56,11 @@ impl Job {
         self.failing_since = is_failing.then(|| self.failing_since.unwrap_or(step.now));
         let Some(since) = self.failing_since else { return };
         // Failures alone do not count, because a version that has passed before may fail on some agents, or at first.
-        let deadline = since + pass.spec.update.timeout.0;
-        // A task that is healthy after its crashes may yet pass.
-        if deadline <= step.now && !self.tasks().any(|task| task.is_healthy() && task.is_current(revision)) {
+        let timeout = pass.spec.update.timeout.0;
+        let deadline = since + timeout;
+        // A task that has been healthy after its crashes may yet pass.
+        let may_pass = self.tasks().any(|task| task.is_current(revision) && task.works(timeout, step.now));
+        if deadline <= step.now && !may_pass {
             self.revoke_success(inventory, step);
         } else {
             step.wake_at(deadline);

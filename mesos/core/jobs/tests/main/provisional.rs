@@ -311,6 +311,21 @@ fn failures_before_a_task_works_do_not_revoke_a_success() {
 }
 
 #[test]
+fn short_lapse_after_crashes_does_not_revoke_a_success() {
+    let mut harness = provisional_success_with_a_new_agent();
+    // The timeout begins with the second crash. No task lasts for its observation, and the last one runs at its end.
+    for wait in [10, 25, 25, 30, 45] {
+        let task = harness.cluster.tasks_on("a2").remove(0);
+        harness.end_task(&task, TaskState::TaskFailed).run(wait);
+    }
+    let tasks = harness.cluster.tasks_on("a2");
+    lapse(&mut harness, "a2");
+    harness.cluster.set_lapsing(&tasks[0], false);
+    harness.run(300);
+    assert_eq!((harness.summary().rollout.state, harness.cluster.tasks_on("a2")), (Succeeded, tasks));
+}
+
+#[test]
 fn drain_of_a_task_that_is_not_healthy_does_not_revoke_a_success() {
     let mut harness = provisional_success_with_a_new_agent();
     lapse(&mut harness, "a2");
