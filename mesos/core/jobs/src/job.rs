@@ -13,7 +13,7 @@ use crate::instances::Instances;
 use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
-use crate::service::ReplayedRollout;
+use crate::service::{Confirmation, ReplayedRollout};
 use crate::shortage::Shortage;
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
@@ -48,8 +48,7 @@ pub(crate) struct Job {
     pub(crate) has_skipped_runs: bool,
     /// What the log has shown of a rollout of 0.1.2.
     pub(crate) replayed: ReplayedRollout,
-    /// Since when no task has worked, after a provisional success of the rollout.
-    pub(crate) failing_since: Option<Time>,
+    pub(crate) confirmation: Confirmation,
 }
 
 /// Which instances a service should have.

@@ -11,7 +11,7 @@ use crate::header::Goal;
 use crate::instance::Outcome;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::service::{Evidence, ReplayedRollout};
+use crate::service::{Confirmation, Evidence, ReplayedRollout};
 use crate::step::Step;
 use crate::task::Task;
 
@@ -150,7 +150,7 @@ impl Job {
         self.progress = Progress::new(now);
         self.header.edit().evidence = Evidence::None;
         self.replayed = ReplayedRollout::default();
-        self.failing_since = None;
+        self.confirmation = Confirmation::NotDue;
         self.shortage.clear();
         let is_service = self.is_service();
         if is_service {
@@ -283,12 +283,8 @@ impl Job {
                 ("has no healthy task, and no active agent is left".to_owned(), Some(cause))
             }
             Failure::NoTaskWorks => {
-                let mut failing = self.wanted_instances().filter(|instance| instance.failures > 0);
-                let exit = failing.find_map(|instance| Some(instance.last_exit.as_ref()?.message.clone()));
-                (
-                    "has no healthy task on its active agents".to_owned(),
-                    exit.or_else(|| self.first_unready_instance()),
-                )
+                let cause = self.describe_last_failure().or_else(|| self.first_unready_instance());
+                ("has no task that stays healthy".to_owned(), cause)
             }
             Failure::NoProgress => {
                 let timeout = stout::duration::format(self.spec().update.timeout.0);
@@ -307,6 +303,12 @@ impl Job {
             Some(cause) => format!("version {number} {problem}: {cause}"),
             None => format!("version {number} {problem}"),
         }
+    }
+
+    fn describe_last_failure(&self) -> Option<String> {
+        let (key, instance) = self.wanted().find(|(_, instance)| instance.failures > 0)?;
+        let exit = instance.last_exit.as_ref()?;
+        Some(format!("the last failure of instance {} was: {}", key.index, exit.message))
     }
 
     fn describe_blocked_turn(&self) -> Option<String> {

@@ -23,6 +23,7 @@ use crate::step::Step;
 pub(crate) use evidence::Evidence;
 pub(crate) use listed_evidence::Listing;
 use pass::{Decision, Pass, Passes, Stage};
+pub(crate) use provisional::Confirmation;
 pub(crate) use replayed_evidence::ReplayedRollout;
 
 /// How long a task must be healthy for earlier failures to be forgotten.

@@ -1,5 +1,6 @@
 //! System rollouts of 0.1.2 that have no active agent left, with every combination of lost records.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
@@ -341,4 +342,89 @@ fn passed_observation_makes_a_success_final() {
     lapse(&mut harness, "a2");
     harness.run(300);
     assert_eq!(outcome(&harness), (Succeeded, "new".to_owned()));
+}
+
+#[test]
+fn faulty_agent_does_not_revoke_a_success_while_a_task_is_awaited() {
+    for (has_lapsed, returns) in [(false, true), (true, true), (false, false)] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.cluster.has_executors = true;
+        let job = format!("{JOB}; restart.unreachable_delay = '20m'");
+        harness.apply(&format!("command = 'old'; {job}")).run(90);
+        harness.cluster.kill_delay = Duration::from_secs(600);
+        harness.apply(&format!("command = 'new'; {job}; placement.attributes.zone = 'a'")).run(5);
+        finish_kills(&mut harness, "a", 40);
+        let awaited = harness.cluster.tasks_on("a");
+        harness.cluster.set_lapsing(&awaited[0], has_lapsed);
+        harness.run(2);
+        harness.set("a", Condition::Unreachable).run(12);
+        compact_as_0_1_2(&mut harness);
+        replace_server(&mut harness);
+        harness.set("a2", Condition::DiskFull);
+        add_agent(&mut harness, "a2");
+        harness.run(600);
+        assert_eq!(harness.summary().rollout.state, Succeeded, "lapsed: {has_lapsed}");
+
+        if returns {
+            harness.set("a", Condition::Normal).run(5);
+            harness.cluster.set_lapsing(&awaited[0], false);
+            harness.run(1200);
+            assert_eq!(
+                (harness.summary().rollout.state, harness.cluster.tasks_on("a")),
+                (Succeeded, awaited)
+            );
+        } else {
+            harness.run(600);
+            assert!(
+                harness.error().starts_with("version 2 has no task that stays healthy"),
+                "{}",
+                harness.error()
+            );
+        }
+    }
+}
+
+/// At any time, one of the tasks is healthy between its crashes.
+#[test]
+fn crashes_on_many_agents_revoke_a_success() {
+    for agents_max in [4, usize::MAX] {
+        let mut harness = provisional_success_with_a_new_agent();
+        let mut agents = vec!["a2".to_owned()];
+        let mut ages = BTreeMap::new();
+        let mut seconds = 0;
+        while harness.summary().rollout.state == Succeeded {
+            // The limit is the timeout, and the life of one task.
+            assert!(seconds < 180, "up to {agents_max} agents");
+            if seconds % 7 == 0 && agents.len() < agents_max {
+                let name = format!("a{}", agents.len() + 2);
+                harness
+                    .cluster
+                    .agents
+                    .insert(name.clone(), Resources::parse("cpus:4;mem:4096", "*").unwrap());
+                agents.push(name);
+            }
+            for task in agents.iter().flat_map(|agent| harness.cluster.tasks_on(agent)).collect::<Vec<_>>() {
+                let age = ages.entry(task.clone()).or_insert(0);
+                *age += 1;
+                if *age == 18 {
+                    harness.end_task(&task, TaskState::TaskFailed);
+                }
+            }
+            harness.run(1);
+            seconds += 1;
+        }
+        harness.run(1200);
+        assert_eq!(outcome(&harness), (RolledBack, "old".to_owned()), "up to {agents_max} agents");
+    }
+}
+
+#[test]
+fn task_that_is_healthy_at_the_timeout_may_finish_its_observation() {
+    let mut harness = provisional_success_with_a_new_agent();
+    lapse(&mut harness, "a2");
+    harness.run(100);
+    add_agent(&mut harness, "a3");
+    let healthy = harness.cluster.tasks_on("a3");
+    harness.run(300);
+    assert_eq!((harness.summary().rollout.state, harness.cluster.tasks_on("a3")), (Succeeded, healthy));
 }
