@@ -238,8 +238,14 @@ impl Job {
         }
     }
 
+    /// Fails a rollout that has succeeded, and leaves its tasks as they are.
     pub(crate) fn revoke_success(&mut self, inventory: &Inventory, step: &mut Step) {
-        self.fail_rollout(Failure::NoTaskWorks, inventory, step);
+        let mut error = self.describe_failure(Failure::NoTaskWorks, inventory, step);
+        if self.header.last_stable().is_some() {
+            error +=
+                &format!("; to restore the earlier version, run 'mesos job rollback {}'", self.spec().name);
+        }
+        self.set_rollout(RolloutState::Failed, Some(error), step);
     }
 
     fn fail_rollout(&mut self, failure: Failure, inventory: &Inventory, step: &mut Step) {

@@ -30,6 +30,8 @@ pub(crate) enum Evidence {
     Passed,
     /// One may have done so under a server of 0.1.2, which does not record that. See `provisional`.
     MayHavePassed,
+    /// It had succeeded on that doubt, and has failed because none of the later tasks has passed.
+    Revoked,
 }
 
 impl Instance {
@@ -52,7 +54,7 @@ impl Instance {
 impl Job {
     pub(super) fn collect_evidence(&mut self, pass: &Pass, inventory: &Inventory) {
         let earlier = self.header.evidence;
-        if earlier == Evidence::Passed || !self.is_undecided_change() {
+        if matches!(earlier, Evidence::Passed | Evidence::Revoked) || !self.is_undecided_change() {
             return;
         }
         let has_begun = !self.header.is_revision_stable()
@@ -140,7 +142,7 @@ impl Job {
         let rollout = &self.header.rollout;
         match self.header.evidence {
             Evidence::None => rollout.failures > 0 || rollout.error.is_some(),
-            Evidence::NotHealthy | Evidence::Unconfirmed => true,
+            Evidence::NotHealthy | Evidence::Unconfirmed | Evidence::Revoked => true,
             Evidence::Healthy { failures } => rollout.failures > failures || rollout.error.is_some(),
             Evidence::MayHavePassed => rollout.error.is_some(),
             Evidence::Passed => false,

@@ -3,6 +3,9 @@
 //! A good and a broken version can leave the same log, and a new master knows neither's lost tasks. A rollback would
 //! therefore undo good versions that succeed with 0.1.2, and a final success would keep broken ones. So the rollout
 //! succeeds, as it does with that release, and the next tasks of the version confirm or revoke that.
+//!
+//! A revocation only reports the failure. Faulty agents can cause it for a good version at any time, so a rollback
+//! could stop a healthy task. For the same reason, a task that passes later reinstates the success.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -92,15 +95,21 @@ impl Job {
         }
     }
 
-    /// Confirms a provisional success once a task has passed its observation, and revokes it if none works in time.
+    /// Makes a provisional success final once a task has passed its observation, and revokes it if none works in time.
     pub(super) fn review_provisional_success(&mut self, pass: &Pass, inventory: &Inventory, step: &mut Step) {
-        if !self.has_provisional_success() {
+        let is_revoked = self.header.evidence == Evidence::Revoked;
+        if !is_revoked && !self.has_provisional_success() {
             return;
         }
         if self.instances.values().any(|it| pass.has_current_task_that_served(it, pass.observation)) {
             self.header.edit().evidence = Evidence::Passed;
-            return;
+            self.finish_rollout(step);
+        } else if !is_revoked {
+            self.await_confirmation(pass, inventory, step);
         }
+    }
+
+    fn await_confirmation(&mut self, pass: &Pass, inventory: &Inventory, step: &mut Step) {
         let revision = self.header.current.revision;
         let is_failing = |it: &Instance| it.tries(revision) && !it.is_reliably_healthy(revision);
         if !step.is_subscribed || !self.wanted_instances().any(is_failing) {
@@ -112,6 +121,7 @@ impl Job {
         let candidates = self.instances.values().flat_map(|it| it.candidates(revision, timeout, pass.now));
         self.confirmation.advance(candidates, timeout, step);
         if matches!(&self.confirmation, Confirmation::Overdue { last_tasks } if last_tasks.is_empty()) {
+            self.header.edit().evidence = Evidence::Revoked;
             self.revoke_success(inventory, step);
         }
     }

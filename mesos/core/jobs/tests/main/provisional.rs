@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::RolloutState::{self, InProgress, RolledBack, Succeeded};
+use mesos_jobs::RolloutState::{self, Failed, InProgress, RolledBack, Succeeded};
+use mesos_jobs::{Change, Volumes};
 use mesos_resources::Resources;
 
 use crate::harness::{Condition, Harness};
@@ -188,6 +189,17 @@ fn outcome(harness: &Harness) -> (RolloutState, String) {
     (harness.summary().rollout.state, command.value().to_owned())
 }
 
+/// Checks that the rollout has failed, and that the command in its error restores the earlier version.
+fn assert_revoked(harness: &mut Harness, context: &str) {
+    assert_eq!(harness.summary().rollout.state, Failed, "{context}");
+    let error = harness.error();
+    assert!(error.starts_with("version 2 has no task that stays healthy"), "{context}: {error}");
+    let command = format!("'mesos job rollback {}'", harness.summary().name);
+    assert!(error.contains(&command), "{context}: {error}");
+    harness.change(Change::Rollback { version: None, volumes: Volumes::MustStay }).run(1200);
+    assert_eq!(outcome(harness), (Succeeded, "old".to_owned()), "{context}");
+}
+
 #[test]
 fn good_version_succeeds_and_stays() {
     for case in Case::all().into_iter().filter(|case| case.version.is_good()) {
@@ -210,7 +222,7 @@ fn broken_version_is_rolled_back_at_once_if_a_record_shows_its_fault() {
 }
 
 #[test]
-fn any_other_broken_version_is_rolled_back_when_its_next_task_fails() {
+fn any_other_broken_version_fails_when_its_next_task_does() {
     let is_in_doubt = |case: &Case| !case.version.is_good() && !case.has_record_of_fault();
     for case in Case::all().into_iter().filter(is_in_doubt) {
         let mut harness = case.upgraded();
@@ -228,8 +240,10 @@ fn any_other_broken_version_is_rolled_back_when_its_next_task_fails() {
             }
             harness.run(10);
         }
-        harness.run(300);
-        assert_eq!(outcome(&harness), (RolledBack, "old".to_owned()), "{case:?}");
+        if case.version != Version::Crashing {
+            harness.run(300);
+        }
+        assert_revoked(&mut harness, &format!("{case:?}"));
     }
 }
 
@@ -278,7 +292,7 @@ fn success_is_revoked_if_the_version_cannot_start() {
         assert_eq!(harness.summary().rollout.state, Succeeded, "{command}");
         add_agent(&mut harness, "a2");
         harness.run(300);
-        assert_eq!(outcome(&harness), (RolledBack, "old".to_owned()), "{command}");
+        assert_revoked(&mut harness, command);
     }
 }
 
@@ -413,8 +427,7 @@ fn crashes_on_many_agents_revoke_a_success() {
             harness.run(1);
             seconds += 1;
         }
-        harness.run(1200);
-        assert_eq!(outcome(&harness), (RolledBack, "old".to_owned()), "up to {agents_max} agents");
+        assert_revoked(&mut harness, &format!("up to {agents_max} agents"));
     }
 }
 
@@ -427,4 +440,62 @@ fn task_that_is_healthy_at_the_timeout_may_finish_its_observation() {
     let healthy = harness.cluster.tasks_on("a3");
     harness.run(300);
     assert_eq!((harness.summary().rollout.state, harness.cluster.tasks_on("a3")), (Succeeded, healthy));
+}
+
+/// Returns a good version whose success has been revoked, because its only task fails its checks on `a2`.
+fn revoked_success() -> Harness {
+    let mut harness = provisional_success_with_a_new_agent();
+    lapse(&mut harness, "a2");
+    harness.run(300);
+    assert_eq!(outcome(&harness), (Failed, "new".to_owned()));
+    harness
+}
+
+/// A good agent appears at any time before, at or after the revocation, which a faulty agent causes.
+#[test]
+fn revocation_stops_no_task_and_ends_once_one_has_passed() {
+    for delay in (0..150).step_by(5) {
+        let mut harness = provisional_success_with_a_new_agent();
+        // The timeout begins with the second crash. The last task extends it, and ends while the good one is observed.
+        for wait in [10, 25, 25, 30, 25] {
+            let task = harness.cluster.tasks_on("a2").remove(0);
+            harness.end_task(&task, TaskState::TaskFailed).run(wait);
+        }
+        lapse(&mut harness, "a2");
+        harness.run(delay);
+        add_agent(&mut harness, "a3");
+        let healthy = harness.cluster.tasks_on("a3");
+        assert_eq!(healthy.len(), 1, "after {delay} s");
+        harness.set("a2", Condition::DiskFull);
+        let task = harness.cluster.tasks_on("a2").remove(0);
+        harness.end_task(&task, TaskState::TaskFailed).run(600);
+        let outcome = (harness.summary().rollout.state, harness.cluster.tasks_on("a3"));
+        assert_eq!(outcome, (Succeeded, healthy), "after {delay} s");
+    }
+}
+
+#[test]
+fn next_server_reinstates_a_success_although_one_agent_still_fails() {
+    let mut harness = revoked_success();
+    harness.log = vec![harness.scheduler.snapshot().encode()];
+    harness.fail_over(2).run(30);
+    add_agent(&mut harness, "a3");
+    assert_eq!(harness.summary().rollout.state, Failed);
+    harness.run(40);
+    let rollout = harness.summary().rollout;
+    assert_eq!((rollout.state, rollout.error), (Succeeded, None));
+
+    lapse(&mut harness, "a3");
+    harness.run(600);
+    assert_eq!(harness.summary().rollout.state, Succeeded);
+}
+
+#[test]
+fn revoked_success_does_not_return_with_the_loss_of_all_agents() {
+    let mut harness = revoked_success();
+    harness.set("a2", Condition::Unreachable).run(600);
+    assert_eq!(harness.summary().rollout.state, Failed);
+    harness.cluster.fail_over();
+    harness.fail_over(2).run(900);
+    assert_eq!(harness.summary().rollout.state, Failed);
 }
