@@ -248,6 +248,15 @@ impl Job {
         self.set_rollout(RolloutState::Failed, Some(error), step);
     }
 
+    /// Undoes [`Self::revoke_success`]. The version does not become stable, just as if its success had stood.
+    pub(crate) fn reinstate_success(&mut self, step: &mut Step) {
+        self.set_rollout(RolloutState::Succeeded, None, step);
+        let current = &mut self.header.edit().current;
+        current.is_stable = false;
+        current.failure = None;
+        step.repeat();
+    }
+
     fn fail_rollout(&mut self, failure: Failure, inventory: &Inventory, step: &mut Step) {
         let error = self.describe_failure(failure, inventory, step);
         if let Some(cause) = &self.header.rollback_cause {

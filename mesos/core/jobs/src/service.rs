@@ -89,6 +89,7 @@ impl Job {
         }
         self.finish_moves(step);
         self.forget_old_failures(&passes, step);
+        self.review_provisional_success(pass, inventory, step);
         if self.header.canaries.is_some() && self.count() > 0 {
             if self.updated().all(|(_, it)| pass.has_current_task_that_served(it, pass.observation)) {
                 self.accept_canaries(step);
@@ -100,7 +101,6 @@ impl Job {
                 self.finish_rollout(step);
             }
         }
-        self.review_provisional_success(pass, inventory, step);
     }
 
     fn census(&self, passes: &Passes) -> Census {

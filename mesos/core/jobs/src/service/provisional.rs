@@ -103,7 +103,9 @@ impl Job {
         }
         if self.instances.values().any(|it| pass.has_current_task_that_served(it, pass.observation)) {
             self.header.edit().evidence = Evidence::Passed;
-            self.finish_rollout(step);
+            if is_revoked {
+                self.reinstate_success(step);
+            }
         } else if !is_revoked {
             self.await_confirmation(pass, inventory, step);
         }

@@ -499,3 +499,43 @@ fn revoked_success_does_not_return_with_the_loss_of_all_agents() {
     harness.fail_over(2).run(900);
     assert_eq!(harness.summary().rollout.state, Failed);
 }
+
+/// Returns a reinstated success, and the old task that the deactivated agent `c` has kept.
+fn reinstated_success_with_an_old_task() -> (Harness, Vec<String>) {
+    let mut harness = Harness::new(&["a", "b", "c"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("command = 'old'; {JOB}")).run(90);
+    let old = harness.cluster.tasks_on("c");
+    harness.set("b", Condition::Deactivated).set("c", Condition::Deactivated).run(30);
+    harness.apply(&format!("command = 'new'; {JOB}")).run(15);
+    compact_as_0_1_2(&mut harness);
+    harness.set("a", Condition::Unreachable).cluster.fail_over();
+    harness.fail_over(2).run(60);
+    add_agent(&mut harness, "a2");
+    lapse(&mut harness, "a2");
+    harness.run(300);
+    assert_eq!(outcome(&harness), (Failed, "new".to_owned()));
+    let task = harness.cluster.tasks_on("a2").remove(0);
+    harness.cluster.set_lapsing(&task, false);
+    harness.run(60);
+    assert_eq!(outcome(&harness), (Succeeded, "new".to_owned()));
+    (harness, old)
+}
+
+#[test]
+fn rollback_after_a_reinstated_success_keeps_the_tasks_of_the_earlier_version() {
+    let (mut harness, old) = reinstated_success_with_an_old_task();
+    harness.change(Change::Rollback { version: None, volumes: Volumes::MustStay }).run(100);
+    harness.set("c", Condition::Normal).run(300);
+    assert_eq!(outcome(&harness), (Succeeded, "old".to_owned()));
+    assert_eq!(harness.cluster.tasks_on("c"), old);
+}
+
+#[test]
+fn reinstated_success_goes_on_to_replace_old_tasks() {
+    let (mut harness, _) = reinstated_success_with_an_old_task();
+    harness.set("b", Condition::Normal).set("c", Condition::Normal).run(300);
+    let status = harness.status();
+    assert_eq!((status.summary.rollout.state, status.summary.healthy), (Succeeded, 3));
+    assert!(!harness.commands().contains("old"), "{}", harness.commands());
+}
