@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::pass::Passes;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::rollout::Progress;
+use crate::rollout::{Progress, RolloutState};
 use crate::step::Step;
 use crate::task::Task;
 
@@ -46,6 +46,10 @@ impl Job {
         step: &mut Step,
     ) -> bool {
         let is_rolling_out = self.header.rollout.state.is_active();
+        // A failed rollout still succeeds if its tasks pass.
+        let is_open = is_rolling_out
+            || self.header.rollout.state == RolloutState::Failed
+            || self.has_provisional_success();
         let is_stable = self.header.is_revision_stable();
         let mut is_observing = false;
         for (key, instance) in self.instances.iter_mut() {
@@ -55,8 +59,7 @@ impl Job {
                 instance.is_updating || instance.tasks.len() > 1 || !instance.moving_from.is_empty();
             let is_on_hold = instance.is_on_hold;
             for task in instance.tasks_mut() {
-                let is_new =
-                    is_replacing || is_rolling_out && (!is_stable || task.since >= self.rollout_began);
+                let is_new = is_replacing || is_open && (!is_stable || task.since >= self.rollout_began);
                 let needs_time =
                     is_new && task.disconnected_at.unwrap_or(step.now) < task.since + pass.observation;
                 let is_starting = is_new && !task.is_healthy() && pass.is_current(task);

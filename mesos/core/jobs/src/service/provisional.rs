@@ -77,7 +77,7 @@ impl Instance {
 }
 
 impl Job {
-    fn has_provisional_success(&self) -> bool {
+    pub(super) fn has_provisional_success(&self) -> bool {
         let header = &self.header;
         header.evidence == Evidence::MayHavePassed
             && header.rollout.state == RolloutState::Succeeded

@@ -534,3 +534,19 @@ fn rollout_waits_for_any_inactive_agent_of_a_0_1_2_master_until_that_is_upgraded
         }
     }
 }
+
+#[test]
+fn failed_rollout_does_not_succeed_while_the_agent_of_its_task_is_disconnected() {
+    for kind in ["service", "system"] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply(&format!("kind = '{kind}'; command = 'a'; update.max_failures = 1; {SERVICE}")).run(5);
+        let task = harness.tasks().remove(0);
+        harness.end_task(&task, TaskState::TaskFailed).run(10);
+        assert_eq!((harness.summary().rollout.state, harness.summary().healthy), (RolloutState::Failed, 1));
+        harness.set("a", Condition::Disconnected).run(60);
+        harness.set("a", Condition::Normal).run(18);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Failed, "{kind}");
+        harness.run(30);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "{kind}");
+    }
+}

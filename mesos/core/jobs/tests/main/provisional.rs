@@ -500,6 +500,20 @@ fn revoked_success_does_not_return_with_the_loss_of_all_agents() {
     assert_eq!(harness.summary().rollout.state, Failed);
 }
 
+#[test]
+fn task_on_a_disconnected_agent_neither_confirms_nor_reinstates_a_success() {
+    for is_revoked in [false, true] {
+        let mut harness = if is_revoked { revoked_success() } else { provisional_success_with_a_new_agent() };
+        lapse(&mut harness, "a2");
+        add_agent(&mut harness, "a3");
+        harness.set("a3", Condition::Disconnected).run(60);
+        harness.set("a3", Condition::Normal).run(5);
+        lapse(&mut harness, "a3");
+        harness.run(300);
+        assert_eq!(harness.summary().rollout.state, Failed, "revoked: {is_revoked}");
+    }
+}
+
 /// Returns a reinstated success, and the old task that the deactivated agent `c` has kept.
 fn reinstated_success_with_an_old_task() -> (Harness, Vec<String>) {
     let mut harness = Harness::new(&["a", "b", "c"]);
