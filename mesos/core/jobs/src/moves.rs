@@ -24,8 +24,10 @@ impl Job {
             // An instance that was already broken must not hold up a drain.
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
-            let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
-            let is_awaited = is_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
+            let may_be_stable =
+                |task: &Task| task.has_served_for(healthy_for, now) || task.has_earlier_uptime;
+            let is_awaited = instance.tasks.iter().any(may_be_stable)
+                || has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {

@@ -31,7 +31,7 @@ impl Task {
         }
         let starts_over = self.disconnected_at.take().is_some_and(|time| time + GAP_MIN <= step.now);
         if starts_over {
-            self.since = step.now;
+            self.restart_timer(step.now);
         }
         starts_over
     }
@@ -66,7 +66,7 @@ impl Job {
                 // The timeout of a rollout covers only the active agents.
                 if is_on_hold && is_starting {
                     if inventory.is_disconnected(&task.agent) && step.is_subscribed {
-                        task.since = step.now;
+                        task.restart_timer(step.now);
                         self.progress = Progress::new(step.now);
                         inventory.poll(POLL_INTERVAL, step);
                     }

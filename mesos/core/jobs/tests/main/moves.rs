@@ -79,3 +79,26 @@ fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
         assert_eq!(remaining(&harness), (0, awaited), "{seconds}");
     }
 }
+
+#[test]
+fn instance_that_has_recovered_is_awaited_although_its_observation_has_started_over() {
+    for has_new_leader in [false, true] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.cluster.has_executors = true;
+        harness.set("b", Condition::Deactivated).apply(SERVICE).run(10);
+        for _ in 0..2 {
+            let task = harness.tasks().remove(0);
+            harness.end_task(&task, TaskState::TaskFailed).run(10);
+        }
+        if has_new_leader {
+            harness.run(30);
+            harness.fail_over(1).run(3);
+        } else {
+            harness.set("a", Condition::Disconnected).run(30);
+            harness.set("a", Condition::Normal).run(3);
+        }
+        assert_eq!(harness.summary().healthy, 1);
+        migrate(harness.set("b", Condition::Normal));
+        assert_eq!(remaining(&harness), (0, 1), "new leader: {has_new_leader}");
+    }
+}
