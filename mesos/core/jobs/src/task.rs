@@ -123,6 +123,9 @@ pub(crate) struct Task {
     /// When its agent or the master was found disconnected, if it was still being observed.
     #[serde(skip)]
     pub(crate) disconnected_at: Option<Time>,
+    /// When a rollout began to wait for its health on an inactive agent. Later lapses do not extend that wait.
+    #[serde(skip)]
+    pub(crate) awaited_since: Option<Time>,
     /// Its own ID and those of its members, as far as the master has a request to kill them.
     #[serde(skip)]
     pub(crate) pending_kills: BTreeSet<String>,
@@ -282,6 +285,7 @@ impl Task {
     pub(crate) fn restart_timer(&mut self, now: Time) {
         self.since = now;
         self.has_earlier_uptime = self.is_healthy();
+        self.awaited_since = None;
     }
 
     pub(crate) fn kill(&mut self, step: &mut Step) {

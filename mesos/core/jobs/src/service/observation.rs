@@ -70,9 +70,13 @@ impl Job {
                         self.progress = Progress::new(step.now);
                         inventory.poll(POLL_INTERVAL, step);
                     }
-                    let deadline = task.since + pass.spec.update.timeout.0;
+                    let awaited_since = task.awaited_since.unwrap_or(task.since);
+                    task.awaited_since = Some(awaited_since);
+                    let deadline = awaited_since + pass.spec.update.timeout.0;
                     is_observing |= step.now < deadline;
                     step.wake_at(deadline);
+                } else if !is_on_hold || !is_new {
+                    task.awaited_since = None;
                 }
                 let is_watched = (needs_time || is_canary) && task.is_healthy() && pass.is_current(task);
                 if !is_watched {

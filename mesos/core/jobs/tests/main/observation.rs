@@ -550,3 +550,22 @@ fn failed_rollout_does_not_succeed_while_the_agent_of_its_task_is_disconnected()
         assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "{kind}");
     }
 }
+
+#[test]
+fn flapping_task_on_a_deactivated_agent_holds_up_a_system_rollout_only_until_the_timeout() {
+    for (agents, outcome) in [(&["a", "b"][..], RolloutState::Succeeded), (&["a"], RolloutState::Failed)] {
+        let mut harness = Harness::new(agents);
+        harness.cluster.has_executors = true;
+        harness.apply(&format!("kind = 'system'; command = 'a'; health.command = 'a'; {SERVICE}")).run(8);
+        let task = harness.cluster.tasks_on("a").remove(0);
+        harness.set("a", Condition::Deactivated);
+        for round in 0..10 {
+            harness.cluster.set_lapsing(&task, round % 2 == 0);
+            harness.run(6);
+            if round == 5 {
+                assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+            }
+        }
+        assert_eq!(harness.summary().rollout.state, outcome);
+    }
+}
