@@ -24,10 +24,10 @@ impl Job {
             // An instance that was already broken must not hold up a drain.
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
-            let may_be_stable =
-                |task: &Task| task.has_served_for(healthy_for, now) || task.has_earlier_uptime;
-            let is_awaited = instance.tasks.iter().any(may_be_stable)
-                || has_worked && instance.failures < CRASH_LOOP_FAILURES;
+            let is_stable =
+                |task: &Task| task.has_served_for(healthy_for, now) || task.earlier_uptime > healthy_for;
+            let is_awaited =
+                instance.tasks.iter().any(is_stable) || has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {

@@ -108,9 +108,9 @@ pub(crate) struct Task {
     /// When it entered the phase, its files were edited, or this leader took over.
     #[serde(skip)]
     pub(crate) since: Time,
-    /// Whether it was already healthy before `since`.
+    /// The longest that it has been healthy in this phase before a disconnection restarted its observation.
     #[serde(skip)]
-    pub(crate) has_earlier_uptime: bool,
+    pub(crate) earlier_uptime: Duration,
     /// When this leader learned that its executor has written the edited files.
     #[serde(skip)]
     pub(crate) edited_at: Option<Time>,
@@ -278,14 +278,7 @@ impl Task {
         }
         self.edit().phase = phase;
         self.since = now;
-        self.has_earlier_uptime = false;
-    }
-
-    /// Lets its time in the phase start over.
-    pub(crate) fn restart_timer(&mut self, now: Time) {
-        self.since = now;
-        self.has_earlier_uptime = self.is_healthy();
-        self.awaited_since = None;
+        self.earlier_uptime = Duration::ZERO;
     }
 
     pub(crate) fn kill(&mut self, step: &mut Step) {

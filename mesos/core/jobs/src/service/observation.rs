@@ -29,11 +29,12 @@ impl Task {
             self.disconnected_at.get_or_insert(step.now);
             return true;
         }
-        let starts_over = self.disconnected_at.take().is_some_and(|time| time + GAP_MIN <= step.now);
-        if starts_over {
-            self.restart_timer(step.now);
-        }
-        starts_over
+        let Some(gap_began) = self.disconnected_at.take().filter(|time| *time + GAP_MIN <= step.now) else {
+            return false;
+        };
+        self.earlier_uptime = self.earlier_uptime.max(gap_began.max(self.since) - self.since);
+        self.since = step.now;
+        true
     }
 }
 
@@ -66,7 +67,8 @@ impl Job {
                 // The timeout of a rollout covers only the active agents.
                 if is_on_hold && is_starting {
                     if inventory.is_disconnected(&task.agent) && step.is_subscribed {
-                        task.restart_timer(step.now);
+                        task.since = step.now;
+                        task.awaited_since = None;
                         self.progress = Progress::new(step.now);
                         inventory.poll(POLL_INTERVAL, step);
                     }

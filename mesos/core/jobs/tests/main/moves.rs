@@ -81,24 +81,37 @@ fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
 }
 
 #[test]
-fn instance_that_has_recovered_is_awaited_although_its_observation_has_started_over() {
-    for has_new_leader in [false, true] {
+fn reconnection_does_not_change_whether_an_instance_that_has_crashed_is_awaited() {
+    for (seconds, awaited) in [(0, 0), (6, 1)] {
         let mut harness = Harness::new(&["a", "b"]);
         harness.cluster.has_executors = true;
-        harness.set("b", Condition::Deactivated).apply(SERVICE).run(10);
+        // The observation takes 10 seconds, so it is still open after `healthy_for`.
+        let service = SERVICE.replace("healthy_for = '30s'", "healthy_for = '5s'");
+        harness.set("b", Condition::Deactivated).apply(&service).run(4);
         for _ in 0..2 {
             let task = harness.tasks().remove(0);
-            harness.end_task(&task, TaskState::TaskFailed).run(10);
+            harness.end_task(&task, TaskState::TaskFailed).run(1);
+            while harness.summary().healthy == 0 {
+                harness.run(1);
+            }
         }
-        if has_new_leader {
-            harness.run(30);
-            harness.fail_over(1).run(3);
-        } else {
-            harness.set("a", Condition::Disconnected).run(30);
-            harness.set("a", Condition::Normal).run(3);
-        }
+        harness.run(seconds);
+        harness.set("a", Condition::Disconnected).run(30);
+        harness.set("a", Condition::Normal).run(2);
         assert_eq!(harness.summary().healthy, 1);
-        migrate(harness.set("b", Condition::Normal));
-        assert_eq!(remaining(&harness), (0, 1), "new leader: {has_new_leader}");
+        migrate(&mut harness);
+        assert_eq!(remaining(&harness), (1, awaited), "{seconds}");
     }
+}
+
+#[test]
+fn new_leader_does_not_await_an_instance_that_keeps_crashing() {
+    let mut harness = started();
+    for _ in 0..2 {
+        let task = harness.tasks().remove(0);
+        harness.end_task(&task, TaskState::TaskFailed).run(10);
+    }
+    harness.fail_over(1).run(3);
+    migrate(harness.set("b", Condition::Normal));
+    assert_eq!(remaining(&harness), (0, 0));
 }
