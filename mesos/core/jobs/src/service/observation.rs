@@ -21,6 +21,9 @@ const CANARY_POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// A shorter gap, as for a subscription with another role, does not restart an observation.
 const GAP_MIN: Duration = Duration::from_millis(500);
 
+/// After this many lapses, a task on an inactive agent counts as flapping, and a further one does not extend its timeout.
+const LAPSES_MAX: u32 = 3;
+
 impl Task {
     /// Suspends or restarts its observation, and returns whether it has done either.
     fn watch_connection(&mut self, inventory: &Inventory, step: &Step) -> bool {
@@ -72,7 +75,8 @@ impl Job {
                         self.progress = Progress::new(step.now);
                         inventory.poll(POLL_INTERVAL, step);
                     }
-                    let awaited_since = task.awaited_since.unwrap_or(task.since);
+                    let is_flapping = task.lapses > LAPSES_MAX;
+                    let awaited_since = task.awaited_since.filter(|_| is_flapping).unwrap_or(task.since);
                     task.awaited_since = Some(awaited_since);
                     let deadline = awaited_since + pass.spec.update.timeout.0;
                     is_observing |= step.now < deadline;

@@ -559,13 +559,28 @@ fn flapping_task_on_a_deactivated_agent_holds_up_a_system_rollout_only_until_the
         harness.apply(&format!("kind = 'system'; command = 'a'; health.command = 'a'; {SERVICE}")).run(8);
         let task = harness.cluster.tasks_on("a").remove(0);
         harness.set("a", Condition::Deactivated);
-        for round in 0..10 {
+        for round in 0..16 {
             harness.cluster.set_lapsing(&task, round % 2 == 0);
             harness.run(6);
-            if round == 5 {
+            if round == 9 {
                 assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
             }
         }
         assert_eq!(harness.summary().rollout.state, outcome);
     }
+}
+
+#[test]
+fn slow_task_on_a_deactivated_agent_may_lapse_after_the_timeout() {
+    let mut harness = Harness::new(&["a"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("kind = 'system'; command = 'a'; health.command = 'a'; {SERVICE}")).run(8);
+    let task = harness.cluster.tasks_on("a").remove(0);
+    harness.set("a", Condition::Deactivated);
+    for (is_lapsing, seconds) in [(true, 34), (false, 10), (true, 4), (false, 30)] {
+        harness.cluster.set_lapsing(&task, is_lapsing);
+        harness.run(seconds);
+        assert_ne!(harness.summary().rollout.state, RolloutState::Failed);
+    }
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
 }
