@@ -123,12 +123,6 @@ pub(crate) struct Task {
     /// When its agent or the master was found disconnected, if it was still being observed.
     #[serde(skip)]
     pub(crate) disconnected_at: Option<Time>,
-    /// How often this leader has seen it stop being healthy.
-    #[serde(skip)]
-    pub(crate) lapses: u32,
-    /// When a rollout's wait for its health on an inactive agent last started over.
-    #[serde(skip)]
-    pub(crate) awaited_since: Option<Time>,
     /// Its own ID and those of its members, as far as the master has a request to kill them.
     #[serde(skip)]
     pub(crate) pending_kills: BTreeSet<String>,
@@ -278,7 +272,6 @@ impl Task {
     pub(crate) fn enter(&mut self, phase: Phase, now: Time) {
         if self.is_healthy() {
             self.lapsed_at = Some(now);
-            self.lapses = self.lapses.saturating_add(1);
         }
         self.edit().phase = phase;
         self.since = now;

@@ -21,9 +21,6 @@ const CANARY_POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// A shorter gap, as for a subscription with another role, does not restart an observation.
 const GAP_MIN: Duration = Duration::from_millis(500);
 
-/// After this many lapses, a task on an inactive agent counts as flapping, and a further one does not extend its timeout.
-const LAPSES_MAX: u32 = 3;
-
 impl Task {
     /// Suspends or restarts its observation, and returns whether it has done either.
     fn watch_connection(&mut self, inventory: &Inventory, step: &Step) -> bool {
@@ -67,22 +64,17 @@ impl Job {
                 let needs_time =
                     is_new && task.disconnected_at.unwrap_or(step.now) < task.since + pass.observation;
                 let is_starting = is_new && !task.is_healthy() && pass.is_current(task);
-                // The timeout of a rollout covers only the active agents.
+                // The timeout of a rollout covers only the active agents. This one starts over with each lapse,
+                // because an earlier end could roll back a task that recovers, or miss its failure.
                 if is_on_hold && is_starting {
                     if inventory.is_disconnected(&task.agent) && step.is_subscribed {
                         task.since = step.now;
-                        task.awaited_since = None;
                         self.progress = Progress::new(step.now);
                         inventory.poll(POLL_INTERVAL, step);
                     }
-                    let is_flapping = task.lapses > LAPSES_MAX;
-                    let awaited_since = task.awaited_since.filter(|_| is_flapping).unwrap_or(task.since);
-                    task.awaited_since = Some(awaited_since);
-                    let deadline = awaited_since + pass.spec.update.timeout.0;
+                    let deadline = task.since + pass.spec.update.timeout.0;
                     is_observing |= step.now < deadline;
                     step.wake_at(deadline);
-                } else if !is_on_hold || !is_new {
-                    task.awaited_since = None;
                 }
                 let is_watched = (needs_time || is_canary) && task.is_healthy() && pass.is_current(task);
                 if !is_watched {

@@ -552,22 +552,20 @@ fn failed_rollout_does_not_succeed_while_the_agent_of_its_task_is_disconnected()
 }
 
 #[test]
-fn flapping_task_on_a_deactivated_agent_holds_up_a_system_rollout_only_until_the_timeout() {
-    for (agents, outcome) in [(&["a", "b"][..], RolloutState::Succeeded), (&["a"], RolloutState::Failed)] {
-        let mut harness = Harness::new(agents);
-        harness.cluster.has_executors = true;
-        harness.apply(&format!("kind = 'system'; command = 'a'; health.command = 'a'; {SERVICE}")).run(8);
-        let task = harness.cluster.tasks_on("a").remove(0);
-        harness.set("a", Condition::Deactivated);
-        for round in 0..16 {
-            harness.cluster.set_lapsing(&task, round % 2 == 0);
-            harness.run(6);
-            if round == 9 {
-                assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
-            }
-        }
-        assert_eq!(harness.summary().rollout.state, outcome);
+fn flapping_task_on_a_deactivated_agent_holds_up_a_system_rollout_until_it_is_drained() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("kind = 'system'; command = 'a'; health.command = 'a'; {SERVICE}")).run(8);
+    let task = harness.cluster.tasks_on("a").remove(0);
+    harness.set("a", Condition::Deactivated);
+    for round in 0..16 {
+        harness.cluster.set_lapsing(&task, round % 2 == 0);
+        harness.run(6);
     }
+    assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+    harness.cluster.begin_drain("a");
+    harness.run(10);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
 }
 
 #[test]
@@ -578,6 +576,27 @@ fn slow_task_on_a_deactivated_agent_may_lapse_after_the_timeout() {
     let task = harness.cluster.tasks_on("a").remove(0);
     harness.set("a", Condition::Deactivated);
     for (is_lapsing, seconds) in [(true, 34), (false, 10), (true, 4), (false, 30)] {
+        harness.cluster.set_lapsing(&task, is_lapsing);
+        harness.run(seconds);
+        assert_ne!(harness.summary().rollout.state, RolloutState::Failed);
+    }
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
+fn reconnection_restarts_the_timeout_of_a_flapping_task_on_a_deactivated_agent() {
+    let mut harness = Harness::new(&["a"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("kind = 'system'; command = 'a'; health.command = 'a'; {SERVICE}")).run(8);
+    let task = harness.cluster.tasks_on("a").remove(0);
+    harness.set("a", Condition::Deactivated);
+    for round in 0..6 {
+        harness.cluster.set_lapsing(&task, round % 2 == 0);
+        harness.run(3);
+    }
+    harness.set("a", Condition::Disconnected).run(60);
+    harness.set("a", Condition::Deactivated).run(5);
+    for (is_lapsing, seconds) in [(true, 4), (false, 30)] {
         harness.cluster.set_lapsing(&task, is_lapsing);
         harness.run(seconds);
         assert_ne!(harness.summary().rollout.state, RolloutState::Failed);
