@@ -4,12 +4,20 @@
 
 use stout::Time;
 
+use crate::instance::Instance;
 use crate::job::{Job, Standing};
 use crate::rollout::RolloutState;
 use crate::service::CRASH_LOOP_FAILURES;
 use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
+
+impl Instance {
+    pub(crate) fn end_move(&mut self) {
+        self.edit().moving_from.clear();
+        self.is_move_tentative = false;
+    }
+}
 
 impl Job {
     /// Makes a service's tasks on the selected agents move, unless their volumes are there.
@@ -28,6 +36,7 @@ impl Job {
                 |task: &Task| task.has_served_for(healthy_for, now) || task.earlier_uptime > healthy_for;
             let is_awaited =
                 instance.tasks.iter().any(is_stable) || has_worked && instance.failures < CRASH_LOOP_FAILURES;
+            let may_have_recovered = instance.tasks.iter().any(|task| task.has_unseen_uptime);
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
@@ -36,7 +45,9 @@ impl Job {
                     self.due = now;
                 }
             }
-            if is_awaited && !agents.is_empty() {
+            if (is_awaited || may_have_recovered) && !agents.is_empty() {
+                let is_awaited_already = !instance.moving_from.is_empty() && !instance.is_move_tentative;
+                instance.is_move_tentative = !is_awaited && !is_awaited_already;
                 instance.edit().moving_from.extend(agents);
             }
         }
@@ -51,7 +62,7 @@ impl Job {
         };
         for (key, instance) in self.instances.iter_mut().filter(|(_, it)| !it.moving_from.is_empty()) {
             if instance.tasks.iter().any(has_arrived) || extent.standing(*key, instance) != Standing::Wanted {
-                instance.edit().moving_from.clear();
+                instance.end_move();
             }
         }
     }

@@ -111,6 +111,9 @@ pub(crate) struct Task {
     /// The longest that it has been healthy in this phase before a disconnection restarted its observation.
     #[serde(skip)]
     pub(crate) earlier_uptime: Duration,
+    /// Whether it was already healthy before `since`, for a time that this leader may not have seen.
+    #[serde(skip)]
+    pub(crate) has_unseen_uptime: bool,
     /// When this leader learned that its executor has written the edited files.
     #[serde(skip)]
     pub(crate) edited_at: Option<Time>,
@@ -276,6 +279,13 @@ impl Task {
         self.edit().phase = phase;
         self.since = now;
         self.earlier_uptime = Duration::ZERO;
+        self.has_unseen_uptime = false;
+    }
+
+    /// Lets its time in the phase start over.
+    pub(crate) fn restart_timer(&mut self, now: Time) {
+        self.since = now;
+        self.has_unseen_uptime = self.is_healthy();
     }
 
     pub(crate) fn kill(&mut self, step: &mut Step) {

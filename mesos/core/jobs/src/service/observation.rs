@@ -33,7 +33,7 @@ impl Task {
             return false;
         };
         self.earlier_uptime = self.earlier_uptime.max(gap_began.max(self.since) - self.since);
-        self.since = step.now;
+        self.restart_timer(step.now);
         true
     }
 }

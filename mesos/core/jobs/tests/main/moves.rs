@@ -81,8 +81,8 @@ fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
 }
 
 #[test]
-fn reconnection_does_not_change_whether_an_instance_that_has_crashed_is_awaited() {
-    for (seconds, awaited) in [(0, 0), (6, 1)] {
+fn instance_that_may_have_recovered_before_a_reconnection_is_awaited() {
+    for (seconds, awaited_after_a_crash) in [(0, 0), (6, 1)] {
         let mut harness = Harness::new(&["a", "b"]);
         harness.cluster.has_executors = true;
         // The observation takes 10 seconds, so it is still open after `healthy_for`.
@@ -100,18 +100,34 @@ fn reconnection_does_not_change_whether_an_instance_that_has_crashed_is_awaited(
         harness.set("a", Condition::Normal).run(2);
         assert_eq!(harness.summary().healthy, 1);
         migrate(&mut harness);
-        assert_eq!(remaining(&harness), (1, awaited), "{seconds}");
+        assert_eq!(remaining(&harness), (1, 1), "{seconds}");
+        harness.set("b", Condition::Normal);
+        while harness.placement() != "b" {
+            harness.run(1);
+        }
+        let successor = harness.tasks().remove(0);
+        harness.end_task(&successor, TaskState::TaskFailed).run(1);
+        assert_eq!(remaining(&harness), (0, awaited_after_a_crash), "{seconds}");
     }
 }
 
 #[test]
-fn new_leader_does_not_await_an_instance_that_keeps_crashing() {
-    let mut harness = started();
-    for _ in 0..2 {
-        let task = harness.tasks().remove(0);
-        harness.end_task(&task, TaskState::TaskFailed).run(10);
+fn new_leader_awaits_an_instance_that_has_crashed_until_it_stays_healthy_or_fails_again() {
+    for fails_again in [false, true] {
+        let mut harness = started();
+        for _ in 0..2 {
+            let task = harness.tasks().remove(0);
+            harness.end_task(&task, TaskState::TaskFailed).run(10);
+        }
+        harness.fail_over(1).run(3);
+        migrate(harness.set("b", Condition::Normal));
+        assert_eq!(remaining(&harness), (0, 1));
+        if fails_again {
+            let successor = harness.tasks().remove(0);
+            harness.end_task(&successor, TaskState::TaskFailed).run(1);
+        } else {
+            harness.run(40);
+        }
+        assert_eq!(remaining(&harness), (0, 0), "fails again: {fails_again}");
     }
-    harness.fail_over(1).run(3);
-    migrate(harness.set("b", Condition::Normal));
-    assert_eq!(remaining(&harness), (0, 0));
 }
