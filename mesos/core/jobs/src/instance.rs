@@ -88,9 +88,6 @@ pub(crate) struct Instance {
     /// Since when its old task could stop first, if the next one were known to fit.
     #[serde(skip)]
     pub(crate) may_stop_since: Option<Time>,
-    /// Whether its next failure ends its move, because it may have been broken before.
-    #[serde(skip)]
-    pub(crate) is_move_tentative: bool,
     #[serde(skip)]
     pub(crate) wait: Wait,
     /// How long its last task was healthy before it failed.

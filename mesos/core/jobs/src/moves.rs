@@ -4,20 +4,12 @@
 
 use stout::Time;
 
-use crate::instance::Instance;
 use crate::job::{Job, Standing};
 use crate::rollout::RolloutState;
 use crate::service::CRASH_LOOP_FAILURES;
 use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
-
-impl Instance {
-    pub(crate) fn end_move(&mut self) {
-        self.edit().moving_from.clear();
-        self.is_move_tentative = false;
-    }
-}
 
 impl Job {
     /// Makes a service's tasks on the selected agents move, unless their volumes are there.
@@ -27,16 +19,17 @@ impl Job {
         }
         let settling_time = self.spec().settling_time();
         let healthy_for = self.spec().update.healthy_for.0;
+        let stops_first = self.spec().update.stop_first;
         let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
         for instance in self.instances.values_mut() {
             // An instance that was already broken must not hold up a drain.
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
-            let is_stable =
-                |task: &Task| task.has_served_for(healthy_for, now) || task.earlier_uptime > healthy_for;
+            let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
+            // In doubt, a timeout is better than a success while the instance is down.
+            let may_be_stable = stops_first && instance.tasks.iter().any(|task| task.has_unseen_uptime);
             let is_awaited =
-                instance.tasks.iter().any(is_stable) || has_worked && instance.failures < CRASH_LOOP_FAILURES;
-            let may_have_recovered = instance.tasks.iter().any(|task| task.has_unseen_uptime);
+                is_stable || may_be_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
@@ -45,9 +38,7 @@ impl Job {
                     self.due = now;
                 }
             }
-            if (is_awaited || may_have_recovered) && !agents.is_empty() {
-                let is_awaited_already = !instance.moving_from.is_empty() && !instance.is_move_tentative;
-                instance.is_move_tentative = !is_awaited && !is_awaited_already;
+            if is_awaited && !agents.is_empty() {
                 instance.edit().moving_from.extend(agents);
             }
         }
@@ -62,7 +53,7 @@ impl Job {
         };
         for (key, instance) in self.instances.iter_mut().filter(|(_, it)| !it.moving_from.is_empty()) {
             if instance.tasks.iter().any(has_arrived) || extent.standing(*key, instance) != Standing::Wanted {
-                instance.end_move();
+                instance.edit().moving_from.clear();
             }
         }
     }

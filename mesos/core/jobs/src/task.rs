@@ -108,9 +108,6 @@ pub(crate) struct Task {
     /// When it entered the phase, its files were edited, or this leader took over.
     #[serde(skip)]
     pub(crate) since: Time,
-    /// The longest that it has been healthy in this phase before a disconnection restarted its observation.
-    #[serde(skip)]
-    pub(crate) earlier_uptime: Duration,
     /// Whether it was already healthy before `since`, for a time that this leader may not have seen.
     #[serde(skip)]
     pub(crate) has_unseen_uptime: bool,
@@ -278,7 +275,6 @@ impl Task {
         }
         self.edit().phase = phase;
         self.since = now;
-        self.earlier_uptime = Duration::ZERO;
         self.has_unseen_uptime = false;
     }
 

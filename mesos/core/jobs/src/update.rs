@@ -322,9 +322,6 @@ impl Job {
         let retries = self.version_of(key).spec.restart.retries.unwrap_or(default_retries);
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.edit().failures = instance.failures.saturating_add(1);
-        if instance.is_move_tentative {
-            instance.end_move();
-        }
         let failures = instance.failures;
         if failures > retries {
             instance.edit().outcome = Some(Outcome::Failed);

@@ -29,12 +29,11 @@ impl Task {
             self.disconnected_at.get_or_insert(step.now);
             return true;
         }
-        let Some(gap_began) = self.disconnected_at.take().filter(|time| *time + GAP_MIN <= step.now) else {
-            return false;
-        };
-        self.earlier_uptime = self.earlier_uptime.max(gap_began.max(self.since) - self.since);
-        self.restart_timer(step.now);
-        true
+        let starts_over = self.disconnected_at.take().is_some_and(|time| time + GAP_MIN <= step.now);
+        if starts_over {
+            self.restart_timer(step.now);
+        }
+        starts_over
     }
 }
 

@@ -81,53 +81,27 @@ fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
 }
 
 #[test]
-fn instance_that_may_have_recovered_before_a_reconnection_is_awaited() {
-    for (seconds, awaited_after_a_crash) in [(0, 0), (6, 1)] {
+fn instance_that_may_have_recovered_is_awaited_if_it_stops_first() {
+    for (stops_first, has_new_leader) in [(true, false), (true, true), (false, false), (false, true)] {
         let mut harness = Harness::new(&["a", "b"]);
         harness.cluster.has_executors = true;
-        // The observation takes 10 seconds, so it is still open after `healthy_for`.
-        let service = SERVICE.replace("healthy_for = '30s'", "healthy_for = '5s'");
-        harness.set("b", Condition::Deactivated).apply(&service).run(4);
-        for _ in 0..2 {
-            let task = harness.tasks().remove(0);
-            harness.end_task(&task, TaskState::TaskFailed).run(1);
-            while harness.summary().healthy == 0 {
-                harness.run(1);
-            }
-        }
-        harness.run(seconds);
-        harness.set("a", Condition::Disconnected).run(30);
-        harness.set("a", Condition::Normal).run(2);
-        assert_eq!(harness.summary().healthy, 1);
-        migrate(&mut harness);
-        assert_eq!(remaining(&harness), (1, 1), "{seconds}");
-        harness.set("b", Condition::Normal);
-        while harness.placement() != "b" {
-            harness.run(1);
-        }
-        let successor = harness.tasks().remove(0);
-        harness.end_task(&successor, TaskState::TaskFailed).run(1);
-        assert_eq!(remaining(&harness), (0, awaited_after_a_crash), "{seconds}");
-    }
-}
-
-#[test]
-fn new_leader_awaits_an_instance_that_has_crashed_until_it_stays_healthy_or_fails_again() {
-    for fails_again in [false, true] {
-        let mut harness = started();
+        let service = SERVICE.replace("stop_first = true", &format!("stop_first = {stops_first}"));
+        harness.set("b", Condition::Deactivated).apply(&service).run(10);
         for _ in 0..2 {
             let task = harness.tasks().remove(0);
             harness.end_task(&task, TaskState::TaskFailed).run(10);
         }
-        harness.fail_over(1).run(3);
-        migrate(harness.set("b", Condition::Normal));
-        assert_eq!(remaining(&harness), (0, 1));
-        if fails_again {
-            let successor = harness.tasks().remove(0);
-            harness.end_task(&successor, TaskState::TaskFailed).run(1);
+        if has_new_leader {
+            harness.fail_over(1).run(3);
         } else {
-            harness.run(40);
+            harness.set("a", Condition::Disconnected).run(30);
+            harness.set("a", Condition::Normal).run(3);
         }
-        assert_eq!(remaining(&harness), (0, 0), "fails again: {fails_again}");
+        migrate(harness.set("b", Condition::Normal));
+        let successor = harness.cluster.tasks_on("b").remove(0);
+        harness.end_task(&successor, TaskState::TaskFailed).run(1);
+        assert_eq!(remaining(&harness).1, usize::from(stops_first), "new leader: {has_new_leader}");
+        harness.run(90);
+        assert_eq!(remaining(&harness), (0, 0));
     }
 }
