@@ -19,7 +19,7 @@ impl Job {
         }
         let settling_time = self.spec().settling_time();
         let healthy_for = self.spec().update.healthy_for.0;
-        let stops_first = self.spec().update.stop_first;
+        let stops_first = self.may_stop_first();
         let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
         for instance in self.instances.values_mut() {
             // An instance that was already broken must not hold up a drain.

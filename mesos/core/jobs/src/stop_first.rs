@@ -56,6 +56,12 @@ impl Job {
         successor.update.stop_first || own().is_some_and(|version| version.spec.update.stop_first)
     }
 
+    /// Returns whether a task must run alone with any successor, including that of a promotion or a rollback.
+    pub(crate) fn may_stop_first(&self) -> bool {
+        let mut successors = self.header.versions_in_use();
+        successors.any(|version| self.tasks().any(|task| self.must_run_alone(task, &version.spec)))
+    }
+
     pub(crate) fn make_room(&mut self, placement: &mut Placement<'_>, step: &mut Step) {
         // Without a master there are no offers, which is no reason to stop a task.
         if !self.is_service() || !step.is_subscribed || step.is_holding || self.demand.is_empty() {

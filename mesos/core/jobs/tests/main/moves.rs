@@ -2,6 +2,7 @@
 
 use mesos_api::v1::TaskState;
 use mesos_jobs::Change;
+use mesos_jobs::view::JobState;
 
 use crate::harness::{Condition, Harness};
 
@@ -103,5 +104,27 @@ fn instance_that_may_have_recovered_is_awaited_if_it_stops_first() {
         assert_eq!(remaining(&harness).1, usize::from(stops_first), "new leader: {has_new_leader}");
         harness.run(90);
         assert_eq!(remaining(&harness), (0, 0));
+    }
+}
+
+#[test]
+fn instance_that_may_have_recovered_is_awaited_if_either_version_stops_first() {
+    let file = |update: &str| format!("count = 2; {}", SERVICE.replace("stop_first = true", update));
+    for (stable, canary) in [(true, false), (false, true), (false, false)] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.cluster.has_executors = true;
+        harness.set("b", Condition::Deactivated).apply(&file(&format!("stop_first = {stable}"))).run(60);
+        let update = file(&format!("stop_first = {canary}, canaries = 1"));
+        harness.apply(&format!("{update}; env.NEW = 'yes'")).run(60);
+        assert_eq!(harness.state(), JobState::AwaitingPromotion);
+        for _ in 0..2 {
+            let task = harness.tasks().into_iter().find(|id| id.starts_with("job.1.")).unwrap();
+            harness.end_task(&task, TaskState::TaskFailed).run(10);
+        }
+        harness.fail_over(1).run(3);
+        migrate(&mut harness);
+        // Instance 0 has never failed, so it is always awaited.
+        let awaited = if stable || canary { 2 } else { 1 };
+        assert_eq!(remaining(&harness).1, awaited, "stable: {stable}, canary: {canary}");
     }
 }
