@@ -4,6 +4,7 @@
 
 use stout::Time;
 
+use crate::instance::Key;
 use crate::job::{Job, Standing};
 use crate::rollout::RolloutState;
 use crate::service::CRASH_LOOP_FAILURES;
@@ -19,17 +20,13 @@ impl Job {
         }
         let settling_time = self.spec().settling_time();
         let healthy_for = self.spec().update.healthy_for.0;
-        let stops_first = self.may_stop_first();
         let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
         for instance in self.instances.values_mut() {
             // An instance that was already broken must not hold up a drain.
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
             let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
-            // In doubt, a timeout is better than a success while the instance is down.
-            let may_be_stable = stops_first && instance.tasks.iter().any(|task| task.has_unseen_uptime);
-            let is_awaited =
-                is_stable || may_be_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
+            let is_awaited = is_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
@@ -41,6 +38,16 @@ impl Job {
             if is_awaited && !agents.is_empty() {
                 instance.edit().moving_from.extend(agents);
             }
+        }
+    }
+
+    /// Awaits the move of an instance whose evicted task stops before its successor starts, if that task
+    /// may have recovered. In doubt, a timeout is better than a success while the instance is down.
+    pub(crate) fn await_interrupted_move(&mut self, key: Key, task: &Task, now: Time) {
+        let healthy_for = self.spec().update.healthy_for.0;
+        let may_be_stable = task.has_unseen_uptime || task.has_served_for(healthy_for, now);
+        if task.is_evicted && may_be_stable {
+            self.instances.get_or_add(key).edit().moving_from.insert(task.agent.clone());
         }
     }
 

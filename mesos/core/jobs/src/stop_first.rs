@@ -56,12 +56,6 @@ impl Job {
         successor.update.stop_first || own().is_some_and(|version| version.spec.update.stop_first)
     }
 
-    /// Returns whether a task must run alone with any successor, including that of a promotion or a rollback.
-    pub(crate) fn may_stop_first(&self) -> bool {
-        let mut successors = self.header.versions_in_use();
-        successors.any(|version| self.tasks().any(|task| self.must_run_alone(task, &version.spec)))
-    }
-
     pub(crate) fn make_room(&mut self, placement: &mut Placement<'_>, step: &mut Step) {
         // Without a master there are no offers, which is no reason to stop a task.
         if !self.is_service() || !step.is_subscribed || step.is_holding || self.demand.is_empty() {
@@ -168,6 +162,7 @@ impl Job {
                 instance.keep_room(Room::of_task(task));
                 instance.keep_room(Room::of_spec(spec, &agent));
                 instance.stop(|_| true, StopReason::MakesRoom, step);
+                self.await_interrupted_move(*key, task, step.now);
                 let awaited = placement.awaited.entry(spec.role.clone()).or_default();
                 *awaited = *awaited + Amounts::of_spec(spec).beyond(Amounts::of_task(task));
                 step.log(format!("stopping task {} to make room for its successor", task.id));

@@ -1,8 +1,8 @@
 //! When the migration of an instance counts as finished.
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::Change;
 use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, Volumes};
 
 use crate::harness::{Condition, Harness};
 
@@ -26,6 +26,24 @@ fn migrate(harness: &mut Harness) {
 fn remaining(harness: &Harness) -> (usize, usize) {
     let verdict = harness.scheduler.drain_verdict(&["a".to_owned()], &|_| true, harness.now());
     (verdict.effects.iter().map(|it| it.tasks).sum(), verdict.moves.iter().map(|it| it.instances).sum())
+}
+
+fn crash_twice(harness: &mut Harness, prefix: &str) {
+    for _ in 0..2 {
+        let task = harness.tasks().into_iter().find(|id| id.starts_with(prefix)).unwrap();
+        harness.end_task(&task, TaskState::TaskFailed).run(10);
+    }
+}
+
+/// Runs until agent `a` is empty, and returns the number of instances that have not finished leaving it.
+fn moving_once_empty(harness: &mut Harness) -> usize {
+    for _ in 0..120 {
+        if let (0, moving) = remaining(harness) {
+            return moving;
+        }
+        harness.run(1);
+    }
+    panic!("the agent still has a task: {:?}", harness.status());
 }
 
 #[test]
@@ -70,10 +88,7 @@ fn instance_that_was_broken_is_not_awaited() {
 fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
     for (seconds, awaited) in [(0, 0), (30, 1)] {
         let mut harness = started();
-        for _ in 0..2 {
-            let task = harness.tasks().remove(0);
-            harness.end_task(&task, TaskState::TaskFailed).run(10);
-        }
+        crash_twice(&mut harness, "job.0.");
         harness.run(seconds);
         assert_eq!(harness.summary().healthy, 1);
         migrate(harness.set("b", Condition::Normal));
@@ -88,10 +103,7 @@ fn instance_that_may_have_recovered_is_awaited_if_it_stops_first() {
         harness.cluster.has_executors = true;
         let service = SERVICE.replace("stop_first = true", &format!("stop_first = {stops_first}"));
         harness.set("b", Condition::Deactivated).apply(&service).run(10);
-        for _ in 0..2 {
-            let task = harness.tasks().remove(0);
-            harness.end_task(&task, TaskState::TaskFailed).run(10);
-        }
+        crash_twice(&mut harness, "job.0.");
         if has_new_leader {
             harness.fail_over(1).run(3);
         } else {
@@ -108,23 +120,47 @@ fn instance_that_may_have_recovered_is_awaited_if_it_stops_first() {
 }
 
 #[test]
-fn instance_that_may_have_recovered_is_awaited_if_either_version_stops_first() {
-    let file = |update: &str| format!("count = 2; {}", SERVICE.replace("stop_first = true", update));
-    for (stable, canary) in [(true, false), (false, true), (false, false)] {
-        let mut harness = Harness::new(&["a", "b"]);
-        harness.cluster.has_executors = true;
-        harness.set("b", Condition::Deactivated).apply(&file(&format!("stop_first = {stable}"))).run(60);
-        let update = file(&format!("stop_first = {canary}, canaries = 1"));
-        harness.apply(&format!("{update}; env.NEW = 'yes'")).run(60);
-        assert_eq!(harness.state(), JobState::AwaitingPromotion);
-        for _ in 0..2 {
-            let task = harness.tasks().into_iter().find(|id| id.starts_with("job.1.")).unwrap();
-            harness.end_task(&task, TaskState::TaskFailed).run(10);
-        }
+fn instance_that_may_have_recovered_is_awaited_while_a_canary_lacks_stop_first() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.set("b", Condition::Deactivated).apply(&format!("count = 2; {SERVICE}")).run(60);
+    let canary = SERVICE.replace("stop_first = true", "canaries = 1");
+    harness.apply(&format!("count = 2; {canary}; env.NEW = 'yes'")).run(60);
+    assert_eq!(harness.state(), JobState::AwaitingPromotion);
+    crash_twice(&mut harness, "job.1.");
+    harness.fail_over(1).run(3);
+    migrate(harness.set("b", Condition::Normal));
+    assert_eq!(moving_once_empty(&mut harness), 1);
+    harness.run(90);
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (2, (0, 0)));
+}
+
+#[test]
+fn instance_that_may_have_recovered_is_awaited_if_stop_first_arrives_during_the_move() {
+    for is_rollback in [false, true] {
+        let mut harness = started();
+        harness.apply(&SERVICE.replace("stop_first = true, ", "")).run(60);
+        crash_twice(&mut harness, "job.0.");
         harness.fail_over(1).run(3);
         migrate(&mut harness);
-        // Instance 0 has never failed, so it is always awaited.
-        let awaited = if stable || canary { 2 } else { 1 };
-        assert_eq!(remaining(&harness).1, awaited, "stable: {stable}, canary: {canary}");
+        assert_eq!(remaining(&harness), (1, 0));
+        if is_rollback {
+            harness.change(Change::Rollback { version: None, volumes: Volumes::MustStay });
+        } else {
+            harness.apply(SERVICE);
+        }
+        assert_eq!(moving_once_empty(harness.set("b", Condition::Normal)), 1, "rollback: {is_rollback}");
+        harness.run(90);
+        assert_eq!((harness.summary().healthy, remaining(&harness)), (1, (0, 0)));
     }
+}
+
+#[test]
+fn instance_that_recovers_while_it_waits_for_room_is_awaited() {
+    let mut harness = started();
+    crash_twice(&mut harness, "job.0.");
+    migrate(&mut harness);
+    assert_eq!(remaining(&harness), (1, 0));
+    harness.run(30);
+    assert_eq!(moving_once_empty(harness.set("b", Condition::Normal)), 1);
 }
