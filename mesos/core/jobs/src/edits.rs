@@ -63,7 +63,7 @@ impl Job {
             step.wake_at(checked_at);
             if checked_at <= step.now {
                 task.edit().awaits_edit = false;
-                task.restart_timer(step.now);
+                task.since = step.now;
             }
         }
     }

@@ -138,7 +138,7 @@ impl Job {
         self.store_replayed_evidence();
         for instance in self.instances.values_mut() {
             for task in instance.all_tasks_mut() {
-                task.restart_timer(now);
+                task.since = now;
                 task.lapsed_at = (task.phase != Phase::Staging).then_some(now);
                 if let Some(spec) = self.header.spec_of(task.revision)
                     && task.amounts.is_empty()

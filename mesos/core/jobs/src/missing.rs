@@ -148,7 +148,7 @@ impl Job {
             // It may have got its turn only because it had no task.
             instance.end_turn();
         }
-        task.restart_timer(now);
+        task.since = now;
         // The master has forgotten the kills of the unreachable agent.
         task.pending_kills.clear();
         let position = if is_awaited_successor { instance.tasks.len() } else { 0 };

@@ -2,9 +2,11 @@
 //!
 //! A task that stops first leaves its agent before its successor starts, so an empty agent does not prove that.
 
+use std::collections::BTreeSet;
+
 use stout::Time;
 
-use crate::instance::Key;
+use crate::instance::{Instance, Key};
 use crate::job::{Job, Standing};
 use crate::rollout::RolloutState;
 use crate::service::CRASH_LOOP_FAILURES;
@@ -21,12 +23,14 @@ impl Job {
         let settling_time = self.spec().settling_time();
         let healthy_for = self.spec().update.healthy_for.0;
         let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
-        for instance in self.instances.values_mut() {
+        let interrupted = self.interrupted_instances();
+        for (key, instance) in self.instances.iter_mut() {
             // An instance that was already broken must not hold up a drain.
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
             let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
-            let is_awaited = is_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
+            let is_crashing = instance.failures >= CRASH_LOOP_FAILURES && !interrupted.contains(key);
+            let is_awaited = is_stable || has_worked && !is_crashing;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
@@ -41,14 +45,14 @@ impl Job {
         }
     }
 
-    /// Awaits the move of an instance whose evicted task stops before its successor starts, if that task
-    /// may have recovered. In doubt, a timeout is better than a success while the instance is down.
-    pub(crate) fn await_interrupted_move(&mut self, key: Key, task: &Task, now: Time) {
-        let healthy_for = self.spec().update.healthy_for.0;
-        let may_be_stable = task.has_unseen_uptime || task.has_served_for(healthy_for, now);
-        if task.is_evicted && may_be_stable {
-            self.instances.get_or_add(key).edit().moving_from.insert(task.agent.clone());
-        }
+    /// Returns the instances with a task that is stopping, and must end before its successor starts.
+    fn interrupted_instances(&self) -> BTreeSet<Key> {
+        let is_interrupted = |key: Key, instance: &Instance| {
+            let successor = &self.version_for(key, instance).spec;
+            instance.tasks.iter().any(|task| task.is_stopping() && self.must_run_alone(task, successor))
+        };
+        let interrupted = self.instances.iter().filter(|(key, instance)| is_interrupted(**key, instance));
+        interrupted.map(|(key, _)| *key).collect()
     }
 
     /// Ends the moves of the instances that have been healthy for `healthy_for`, or are no longer wanted.

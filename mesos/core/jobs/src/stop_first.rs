@@ -162,7 +162,10 @@ impl Job {
                 instance.keep_room(Room::of_task(task));
                 instance.keep_room(Room::of_spec(spec, &agent));
                 instance.stop(|_| true, StopReason::MakesRoom, step);
-                self.await_interrupted_move(*key, task, step.now);
+                if task.is_evicted {
+                    // Even after crashes, a drain must not succeed while an instance that it has stopped is down.
+                    instance.edit().moving_from.insert(task.agent.clone());
+                }
                 let awaited = placement.awaited.entry(spec.role.clone()).or_default();
                 *awaited = *awaited + Amounts::of_spec(spec).beyond(Amounts::of_task(task));
                 step.log(format!("stopping task {} to make room for its successor", task.id));

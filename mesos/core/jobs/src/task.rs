@@ -108,9 +108,6 @@ pub(crate) struct Task {
     /// When it entered the phase, its files were edited, or this leader took over.
     #[serde(skip)]
     pub(crate) since: Time,
-    /// Whether it was already healthy before `since`, for a time that this leader may not have seen.
-    #[serde(skip)]
-    pub(crate) has_unseen_uptime: bool,
     /// When this leader learned that its executor has written the edited files.
     #[serde(skip)]
     pub(crate) edited_at: Option<Time>,
@@ -275,13 +272,6 @@ impl Task {
         }
         self.edit().phase = phase;
         self.since = now;
-        self.has_unseen_uptime = false;
-    }
-
-    /// Lets its time in the phase start over.
-    pub(crate) fn restart_timer(&mut self, now: Time) {
-        self.since = now;
-        self.has_unseen_uptime = self.is_healthy();
     }
 
     pub(crate) fn kill(&mut self, step: &mut Step) {

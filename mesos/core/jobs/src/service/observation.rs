@@ -31,7 +31,7 @@ impl Task {
         }
         let starts_over = self.disconnected_at.take().is_some_and(|time| time + GAP_MIN <= step.now);
         if starts_over {
-            self.restart_timer(step.now);
+            self.since = step.now;
         }
         starts_over
     }

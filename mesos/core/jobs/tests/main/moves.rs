@@ -88,16 +88,17 @@ fn instance_that_was_broken_is_not_awaited() {
 fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
     for (seconds, awaited) in [(0, 0), (30, 1)] {
         let mut harness = started();
+        harness.apply(&SERVICE.replace("stop_first = true, ", "")).run(60);
         crash_twice(&mut harness, "job.0.");
         harness.run(seconds);
         assert_eq!(harness.summary().healthy, 1);
         migrate(harness.set("b", Condition::Normal));
-        assert_eq!(remaining(&harness), (0, awaited), "{seconds}");
+        assert_eq!(remaining(&harness).1, awaited, "{seconds}");
     }
 }
 
 #[test]
-fn instance_that_may_have_recovered_is_awaited_if_it_stops_first() {
+fn instance_that_has_crashed_is_awaited_if_it_stops_first() {
     for (stops_first, has_new_leader) in [(true, false), (true, true), (false, false), (false, true)] {
         let mut harness = Harness::new(&["a", "b"]);
         harness.cluster.has_executors = true;
@@ -120,7 +121,7 @@ fn instance_that_may_have_recovered_is_awaited_if_it_stops_first() {
 }
 
 #[test]
-fn instance_that_may_have_recovered_is_awaited_while_a_canary_lacks_stop_first() {
+fn instance_that_has_crashed_is_awaited_while_a_canary_lacks_stop_first() {
     let mut harness = Harness::new(&["a", "b"]);
     harness.cluster.has_executors = true;
     harness.set("b", Condition::Deactivated).apply(&format!("count = 2; {SERVICE}")).run(60);
@@ -136,7 +137,7 @@ fn instance_that_may_have_recovered_is_awaited_while_a_canary_lacks_stop_first()
 }
 
 #[test]
-fn instance_that_may_have_recovered_is_awaited_if_stop_first_arrives_during_the_move() {
+fn instance_that_has_crashed_is_awaited_if_stop_first_arrives_during_the_move() {
     for is_rollback in [false, true] {
         let mut harness = started();
         harness.apply(&SERVICE.replace("stop_first = true, ", "")).run(60);
@@ -156,11 +157,41 @@ fn instance_that_may_have_recovered_is_awaited_if_stop_first_arrives_during_the_
 }
 
 #[test]
-fn instance_that_recovers_while_it_waits_for_room_is_awaited() {
-    let mut harness = started();
-    crash_twice(&mut harness, "job.0.");
+fn instance_that_has_crashed_is_awaited_once_its_working_task_is_stopped() {
+    for has_lapsed in [false, true] {
+        let mut harness = started();
+        crash_twice(&mut harness, "job.0.");
+        migrate(&mut harness);
+        assert_eq!(remaining(&harness), (1, 0));
+        if has_lapsed {
+            let task = harness.tasks().remove(0);
+            harness.cluster.set_lapsing(&task, true);
+            harness.run(1);
+            harness.cluster.set_lapsing(&task, false);
+        }
+        assert_eq!(moving_once_empty(harness.set("b", Condition::Normal)), 1, "lapse: {has_lapsed}");
+    }
+}
+
+#[test]
+fn instance_that_has_crashed_is_awaited_if_a_promotion_is_stopping_its_task() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.set("b", Condition::Deactivated).apply(&format!("count = 2; {SERVICE}")).run(60);
+    let canary = SERVICE.replace("stop_first = true", "stop_first = true, canaries = 1");
+    harness.apply(&format!("count = 2; {canary}; env.NEW = 'yes'")).run(60);
+    crash_twice(&mut harness, "job.1.");
+    harness.change(Change::Promote {}).run(3);
+    assert_eq!(harness.summary().healthy, 1);
     migrate(&mut harness);
-    assert_eq!(remaining(&harness), (1, 0));
-    harness.run(30);
-    assert_eq!(moving_once_empty(harness.set("b", Condition::Normal)), 1);
+    assert_eq!(remaining(&harness).1, 2);
+}
+
+#[test]
+fn instance_whose_broken_task_is_stopped_first_is_not_awaited() {
+    let mut harness = started();
+    harness.cluster.set_outage("job", true);
+    harness.run(60);
+    migrate(harness.set("b", Condition::Normal));
+    assert_eq!(moving_once_empty(&mut harness), 0);
 }
