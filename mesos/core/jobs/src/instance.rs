@@ -61,7 +61,7 @@ pub(crate) struct StoredInstance {
     /// Whether its turn in an update has begun, and its new task is not ready yet.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_updating: bool,
-    /// The agents that it was told to leave, until it has a ready task that may stay.
+    /// The agents that it was told to leave, or where `stop_first` stopped it, until it has a ready task that may stay.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) moving_from: BTreeSet<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -2,11 +2,8 @@
 //!
 //! A task that stops first leaves its agent before its successor starts, so an empty agent does not prove that.
 
-use std::collections::BTreeSet;
-
 use stout::Time;
 
-use crate::instance::{Instance, Key};
 use crate::job::{Job, Standing};
 use crate::rollout::RolloutState;
 use crate::service::CRASH_LOOP_FAILURES;
@@ -23,14 +20,12 @@ impl Job {
         let settling_time = self.spec().settling_time();
         let healthy_for = self.spec().update.healthy_for.0;
         let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
-        let interrupted = self.interrupted_instances();
-        for (key, instance) in self.instances.iter_mut() {
+        for instance in self.instances.values_mut() {
             // An instance that was already broken must not hold up a drain.
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
             let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
-            let is_crashing = instance.failures >= CRASH_LOOP_FAILURES && !interrupted.contains(key);
-            let is_awaited = is_stable || has_worked && !is_crashing;
+            let is_awaited = is_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
@@ -43,16 +38,6 @@ impl Job {
                 instance.edit().moving_from.extend(agents);
             }
         }
-    }
-
-    /// Returns the instances with a task that is stopping, and must end before its successor starts.
-    fn interrupted_instances(&self) -> BTreeSet<Key> {
-        let is_interrupted = |key: Key, instance: &Instance| {
-            let successor = &self.version_for(key, instance).spec;
-            instance.tasks.iter().any(|task| task.is_stopping() && self.must_run_alone(task, successor))
-        };
-        let interrupted = self.instances.iter().filter(|(key, instance)| is_interrupted(**key, instance));
-        interrupted.map(|(key, _)| *key).collect()
     }
 
     /// Ends the moves of the instances that have been healthy for `healthy_for`, or are no longer wanted.

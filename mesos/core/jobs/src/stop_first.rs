@@ -138,6 +138,9 @@ impl Job {
     fn try_to_stop(&mut self, blocker: &Blocker, placement: &mut Placement<'_>, step: &mut Step) -> bool {
         let Blocker { key, task, spec, .. } = blocker;
         let (prospect, agent) = self.prospect(blocker, placement, step.now);
+        // The task works, whatever went before, so a drain of its agent must not succeed until a successor does.
+        let can_move = self.spec().kind == Kind::Service && task.volumes.is_empty();
+        let is_awaited_by_drains = can_move && self.must_run_alone(task, spec);
         let instance = self.instances.get_or_add(*key);
         let has_seen_all_offers =
             instance.may_stop_since.is_some_and(|since| since + PLACEMENT_TIME <= step.now);
@@ -162,8 +165,7 @@ impl Job {
                 instance.keep_room(Room::of_task(task));
                 instance.keep_room(Room::of_spec(spec, &agent));
                 instance.stop(|_| true, StopReason::MakesRoom, step);
-                if task.is_evicted {
-                    // Even after crashes, a drain must not succeed while an instance that it has stopped is down.
+                if is_awaited_by_drains {
                     instance.edit().moving_from.insert(task.agent.clone());
                 }
                 let awaited = placement.awaited.entry(spec.role.clone()).or_default();

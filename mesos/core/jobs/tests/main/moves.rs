@@ -62,7 +62,9 @@ fn move_outlasts_a_crash_and_a_failover_until_the_successor_has_stayed_healthy()
 #[test]
 fn instance_in_an_update_is_awaited_until_its_job_stops() {
     let mut harness = started();
-    harness.change(Change::Restart { pull: false }).run(3);
+    let service = SERVICE.replace("stop_first = true, ", "");
+    harness.apply(&format!("{service}; placement.max_per_agent = 1")).run(60);
+    harness.change(Change::Restart { pull: false }).run(8);
     assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (1, 0)));
     migrate(&mut harness);
     assert_eq!(remaining(&harness), (0, 1));
@@ -174,17 +176,26 @@ fn instance_that_has_crashed_is_awaited_once_its_working_task_is_stopped() {
 }
 
 #[test]
-fn instance_that_has_crashed_is_awaited_if_a_promotion_is_stopping_its_task() {
-    let mut harness = Harness::new(&["a", "b"]);
-    harness.cluster.has_executors = true;
-    harness.set("b", Condition::Deactivated).apply(&format!("count = 2; {SERVICE}")).run(60);
-    let canary = SERVICE.replace("stop_first = true", "stop_first = true, canaries = 1");
-    harness.apply(&format!("count = 2; {canary}; env.NEW = 'yes'")).run(60);
-    crash_twice(&mut harness, "job.1.");
-    harness.change(Change::Promote {}).run(3);
-    assert_eq!(harness.summary().healthy, 1);
-    migrate(&mut harness);
-    assert_eq!(remaining(&harness).1, 2);
+fn instance_is_awaited_if_a_promotion_has_stopped_its_task() {
+    for (was_down, seconds) in [(false, 3), (false, 12), (true, 3), (true, 12)] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.cluster.has_executors = true;
+        harness.set("b", Condition::Deactivated).apply(&format!("count = 2; {SERVICE}")).run(60);
+        harness.cluster.set_outage("job", was_down);
+        harness.run(60);
+        let canary = SERVICE.replace("stop_first = true", "stop_first = true, canaries = 1");
+        harness.apply(&format!("count = 2; {canary}; env.NEW = 'yes'"));
+        harness.cluster.set_outage("job", false);
+        harness.run(60);
+        if !was_down {
+            crash_twice(&mut harness, "job.1.");
+        }
+        harness.change(Change::Promote {}).run(seconds);
+        migrate(&mut harness);
+        assert_eq!(remaining(&harness).1, 2, "was down: {was_down}, after {seconds} s");
+        harness.set("b", Condition::Normal).run(200);
+        assert_eq!((harness.summary().healthy, remaining(&harness)), (2, (0, 0)));
+    }
 }
 
 #[test]
