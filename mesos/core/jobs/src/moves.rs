@@ -25,7 +25,8 @@ impl Job {
             let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
             let has_worked = works || instance.is_updating && !is_repair;
             let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
-            let is_awaited = is_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES;
+            let is_moving = !instance.moving_from.is_empty();
+            let is_awaited = is_stable || is_moving || has_worked && instance.failures < CRASH_LOOP_FAILURES;
             let mut agents = Vec::new();
             for task in instance.tasks_mut() {
                 if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {

@@ -206,3 +206,24 @@ fn instance_whose_broken_task_is_stopped_first_is_not_awaited() {
     migrate(harness.set("b", Condition::Normal));
     assert_eq!(moving_once_empty(&mut harness), 0);
 }
+
+#[test]
+fn instance_that_was_stopped_first_is_awaited_by_a_drain_of_its_next_agent() {
+    let mut harness = started();
+    crash_twice(&mut harness, "job.0.");
+    harness.set("b", Condition::Normal).set("a", Condition::Deactivated);
+    harness.change(Change::Migrate { agents: vec!["a".to_owned()] }).run(3);
+    harness.cluster.set_outage("job", true);
+    harness.run(12);
+    assert_eq!((harness.summary().healthy, harness.cluster.tasks_on("b").len()), (0, 1));
+
+    let agents = vec!["b".to_owned()];
+    let is_awaited = |harness: &Harness| {
+        !harness.scheduler.drain_verdict(&agents, &|_| true, harness.now()).moves.is_empty()
+    };
+    harness.set("b", Condition::Deactivated).change(Change::Migrate { agents: agents.clone() }).run(10);
+    assert!(is_awaited(&harness));
+    harness.cluster.set_outage("job", false);
+    harness.set("a", Condition::Normal).run(90);
+    assert!(!is_awaited(&harness));
+}
