@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::events::{EventKind, StopReason, StoredEvent};
+use crate::moves::Departure;
 use crate::room::Room;
 use crate::spec::{Spec, is_default};
 use crate::step::Step;
@@ -61,9 +62,9 @@ pub(crate) struct StoredInstance {
     /// Whether its turn in an update has begun, and its new task is not ready yet.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_updating: bool,
-    /// The agents that it was told to leave, or where `stop_first` stopped it, until it has a ready task that may stay.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub(crate) moving_from: BTreeSet<String>,
+    /// The agents whose drain waits for it, and why.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) departures: BTreeMap<String, Departure>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) room: Option<Box<Room>>,
     /// Oldest first.
@@ -88,6 +89,9 @@ pub(crate) struct Instance {
     /// Since when its old task could stop first, if the next one were known to fit.
     #[serde(skip)]
     pub(crate) may_stop_since: Option<Time>,
+    /// Since when one of its departures has depended on the state of the agent.
+    #[serde(skip)]
+    pub(crate) watches_agents_since: Option<Time>,
     #[serde(skip)]
     pub(crate) wait: Wait,
     /// How long its last task was healthy before it failed.

@@ -72,6 +72,8 @@ pub(crate) struct KnownAgent {
     pub(crate) is_active: bool,
     /// Whether the master cannot pass on a request to kill a task.
     pub(crate) is_disconnected: bool,
+    /// Whether a drain kills its tasks, or has done so.
+    pub(crate) is_draining: bool,
     pub(crate) attributes: Attributes,
 }
 
@@ -283,6 +285,7 @@ impl Inventory {
             address: ip_of_pid(agent.pid()).unwrap_or(&info.hostname).to_owned(),
             is_active: agent.active && !agent.deactivated(),
             is_disconnected: !agent.active && !agent.deactivated(),
+            is_draining: agent.drain_info.is_some(),
             attributes: Attributes::new(&info.hostname, info.domain.as_ref(), &info.attributes),
         };
         self.agents.insert(id, known);
@@ -405,6 +408,15 @@ impl Inventory {
             Some(agent) => agent.is_disconnected,
             None => self.absent_agents.get(id).is_some_and(|agent| agent.state == State::Expected),
         }
+    }
+
+    /// Returns whether a migration may still be emptying an agent: it is neither reactivated, drained nor given up.
+    pub(crate) fn may_await_drain(&self, id: &str) -> bool {
+        let is_waiting = match self.agent(id) {
+            Some(agent) => !agent.is_active && !agent.is_draining,
+            None => self.is_expected_back(id),
+        };
+        is_waiting && !self.is_unsupported()
     }
 
     /// Returns an agent's hostname, or its ID if it is not registered.

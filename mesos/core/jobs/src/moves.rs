@@ -1,9 +1,16 @@
 //! Moves the instances of a service off their agents, and records which have not arrived.
 //!
-//! A task that stops first leaves its agent before its successor starts, so an empty agent does not prove that.
+//! A task can leave its agent before its successor is ready, so an empty agent does not prove that a move has succeeded.
+//! Without `update.stop_first`, release 0.1.2 took it as proof. A drain of such a job therefore waits only where that
+//! result is wrong, and never for a job that was already broken.
 
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
 use stout::Time;
 
+use crate::instance::Instance;
+use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
 use crate::rollout::RolloutState;
 use crate::service::CRASH_LOOP_FAILURES;
@@ -11,46 +18,147 @@ use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
 
+/// The master announces neither a reactivation nor a drain, so the agents are read this often while either would end a move.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Why a drain of an agent waits for an instance. A later variant waits longer, and replaces an earlier one.
+///
+/// The variants are part of the stored format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Departure {
+    /// A rollout has stopped its working task there, and the drain can take the successor's only place. The wait ends
+    /// when another agent has a task of the instance.
+    MadeRoom,
+    /// Its task there was healthy during the migration. The wait ends when the instance has stayed healthy elsewhere, or
+    /// when the operator reactivates or drains the agent.
+    WasHealthy,
+    /// `update.stop_first` stops its task there. The wait ends only when it has a ready task that may stay.
+    StopsFirst,
+}
+
+impl Instance {
+    pub(crate) fn record_departure(&mut self, agent: &str, departure: Departure) {
+        if self.departures.get(agent) < Some(&departure) {
+            self.edit().departures.insert(agent.to_owned(), departure);
+        }
+    }
+
+    fn has_arrived(&self, agent: &str, departure: Departure, healthy_for: Duration, now: Time) -> bool {
+        self.tasks.iter().any(|task| {
+            let has_served = task.has_served_for(healthy_for, now);
+            let is_elsewhere = task.agent != agent;
+            match departure {
+                _ if has_served && !task.is_evicted => true,
+                Departure::MadeRoom => is_elsewhere && !task.is_stopping(),
+                Departure::WasHealthy => is_elsewhere && has_served,
+                Departure::StopsFirst => false,
+            }
+        })
+    }
+
+    fn end_arrived_moves(&mut self, healthy_for: Duration, now: Time) {
+        let arrived =
+            self.departures.iter().filter(|(agent, it)| self.has_arrived(agent, **it, healthy_for, now));
+        for agent in arrived.map(|(agent, _)| agent.clone()).collect::<Vec<_>>() {
+            self.edit().departures.remove(&agent);
+        }
+    }
+
+    /// Returns whether a move continues only while its agent waits to be drained.
+    fn depends_on_agent(&self, agent: &str, departure: Departure, is_in_rollout: bool) -> bool {
+        match departure {
+            Departure::MadeRoom => !is_in_rollout,
+            Departure::WasHealthy => !self.tasks.iter().any(|task| task.is_evicted && task.agent == agent),
+            Departure::StopsFirst => false,
+        }
+    }
+
+    fn end_abandoned_moves(&mut self, is_rolling_out: bool, inventory: &Inventory, step: &mut Step) {
+        let is_watched = |(agent, departure): &(&String, &Departure)| {
+            let is_draining = inventory.agent(agent).is_some_and(|it| it.is_draining);
+            self.depends_on_agent(agent, **departure, is_rolling_out && !is_draining)
+        };
+        let watched: Vec<_> =
+            self.departures.iter().filter(is_watched).map(|(agent, _)| agent.clone()).collect();
+        if watched.is_empty() {
+            self.watches_agents_since = None;
+            return;
+        }
+        // An earlier list of agents may be from before the deactivation.
+        let since = *self.watches_agents_since.get_or_insert(step.now);
+        if inventory.is_current(since, step.now) {
+            for agent in watched.iter().filter(|agent| !inventory.may_await_drain(agent)) {
+                self.edit().departures.remove(agent);
+            }
+        }
+        inventory.poll(POLL_INTERVAL, step);
+        // A failed request does not wake the job.
+        step.wake_at(step.now + POLL_INTERVAL);
+    }
+}
+
 impl Job {
     /// Makes a service's tasks on the selected agents move, unless their volumes are there.
     pub(crate) fn evict(&mut self, is_selected: impl Fn(&str) -> bool, now: Time) {
         if self.spec().kind != Kind::Service {
             return;
         }
-        let settling_time = self.spec().settling_time();
-        let healthy_for = self.spec().update.healthy_for.0;
-        let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
-        for instance in self.instances.values_mut() {
-            // An instance that was already broken must not hold up a drain.
-            let works = instance.tasks.iter().any(|task| task.works(settling_time, now));
-            let has_worked = works || instance.is_updating && !is_repair;
-            let is_stable = instance.tasks.iter().any(|task| task.has_served_for(healthy_for, now));
-            let is_moving = !instance.moving_from.is_empty();
-            let is_awaited = is_stable || is_moving || has_worked && instance.failures < CRASH_LOOP_FAILURES;
-            let mut agents = Vec::new();
-            for task in instance.tasks_mut() {
-                if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
-                    task.edit().is_evicted = true;
-                    agents.push(task.agent.clone());
-                    self.due = now;
-                }
+        let is_leaving = |task: &Task| is_selected(&task.agent) && task.volumes.is_empty();
+        let mut leaving = Vec::new();
+        for (key, instance) in self.instances.iter() {
+            for task in instance.tasks.iter().filter(|task| is_leaving(task)) {
+                leaving.push((*key, task.agent.clone(), self.departure_of(instance, task, now)));
             }
-            if is_awaited && !agents.is_empty() {
-                instance.edit().moving_from.extend(agents);
+        }
+        for (key, agent, departure) in leaving {
+            let instance = self.instances.get_or_add(key);
+            for task in instance.tasks_mut().filter(|task| is_leaving(task) && !task.is_evicted) {
+                task.edit().is_evicted = true;
+                self.due = now;
+            }
+            if let Some(departure) = departure {
+                instance.record_departure(&agent, departure);
             }
         }
     }
 
-    /// Ends the moves of the instances that have been healthy for `healthy_for`, or are no longer wanted.
-    pub(crate) fn finish_moves(&mut self, step: &Step) {
+    /// Returns why a drain waits for the instance of a task that must leave. A broken one must not hold up a drain.
+    fn departure_of(&self, instance: &Instance, task: &Task, now: Time) -> Option<Departure> {
+        let healthy_for = self.spec().update.healthy_for.0;
+        let has_stopped_first = instance.departures.values().any(|it| *it == Departure::StopsFirst);
+        if has_stopped_first || self.must_run_alone(task, self.spec()) {
+            let is_awaited = has_stopped_first || self.may_have_worked(instance, now);
+            return (is_awaited && !task.is_evicted).then_some(Departure::StopsFirst);
+        }
+        // A migration repeats its request, so this also covers a task that recovers later.
+        let is_healthy = task.is_healthy() && instance.failures < CRASH_LOOP_FAILURES;
+        let is_awaited = is_healthy || task.has_served_for(healthy_for, now);
+        let is_covered =
+            instance.tasks.iter().any(|it| it.agent != task.agent && it.has_served_for(healthy_for, now));
+        (is_awaited && !is_covered).then_some(Departure::WasHealthy)
+    }
+
+    fn may_have_worked(&self, instance: &Instance, now: Time) -> bool {
+        let spec = self.spec();
+        let is_repair = self.header.was_down && self.header.rollout.state != RolloutState::Succeeded;
+        let works = instance.tasks.iter().any(|task| task.works(spec.settling_time(), now));
+        let has_worked = works || instance.is_updating && !is_repair;
+        let is_stable = instance.tasks.iter().any(|task| task.has_served_for(spec.update.healthy_for.0, now));
+        is_stable || has_worked && instance.failures < CRASH_LOOP_FAILURES
+    }
+
+    /// Ends the moves that no drain has to wait for any more.
+    pub(crate) fn finish_moves(&mut self, inventory: &Inventory, step: &mut Step) {
         let extent = self.extent();
         let healthy_for = self.spec().update.healthy_for.0;
-        let has_arrived = |task: &Task| {
-            step.is_subscribed && !task.is_evicted && task.has_served_for(healthy_for, step.now)
-        };
-        for (key, instance) in self.instances.iter_mut().filter(|(_, it)| !it.moving_from.is_empty()) {
-            if instance.tasks.iter().any(has_arrived) || extent.standing(*key, instance) != Standing::Wanted {
-                instance.edit().moving_from.clear();
+        let is_rolling_out = self.header.rollout.state.is_active();
+        for (key, instance) in self.instances.iter_mut() {
+            if !instance.departures.is_empty() && extent.standing(*key, instance) != Standing::Wanted {
+                instance.edit().departures.clear();
+            }
+            if step.is_subscribed {
+                instance.end_arrived_moves(healthy_for, step.now);
+                instance.end_abandoned_moves(is_rolling_out, inventory, step);
             }
         }
     }

@@ -87,7 +87,7 @@ impl Job {
         } else {
             self.remove_instances(|key| key.index >= pass.spec.count);
         }
-        self.finish_moves(step);
+        self.finish_moves(inventory, step);
         self.forget_old_failures(&passes, step);
         self.review_provisional_success(pass, inventory, step);
         if self.header.canaries.is_some() && self.count() > 0 {

@@ -56,7 +56,7 @@ impl Job {
             let pass = passes.for_instance(*key);
             let is_canary = is_rolling_out && self.header.canaries.is_some() && !pass.is_baseline;
             let is_replacing =
-                instance.is_updating || instance.tasks.len() > 1 || !instance.moving_from.is_empty();
+                instance.is_updating || instance.tasks.len() > 1 || !instance.departures.is_empty();
             let is_on_hold = instance.is_on_hold;
             for task in instance.tasks_mut() {
                 let is_new = is_replacing || is_open && (!is_stable || task.since >= self.rollout_began);

@@ -163,7 +163,7 @@ impl Scheduler {
     /// Returns what killing the tasks on the agents with these IDs would do.
     pub fn drain_verdict(&self, agents: &[String], visible: Permission<'_>, now: Time) -> DrainVerdict {
         let drained: BTreeSet<_> = agents.iter().collect();
-        let is_moving = |instance: &&Instance| instance.moving_from.iter().any(|id| drained.contains(id));
+        let is_moving = |instance: &&Instance| instance.departures.keys().any(|id| drained.contains(id));
         let mut verdict = DrainVerdict::default();
         for job in self.state.live_jobs() {
             let moving = job.wanted_instances().filter(is_moving).count();

@@ -1,5 +1,7 @@
 //! When the migration of an instance counts as finished.
 
+mod without_stop_first;
+
 use mesos_api::v1::TaskState;
 use mesos_jobs::view::JobState;
 use mesos_jobs::{Change, Volumes};
@@ -11,20 +13,33 @@ const SERVICE: &str = "update = { stop_first = true, healthy_for = '30s', drain_
 
 /// Returns a service on agent `a`. Agent `b` is deactivated.
 fn started() -> Harness {
-    let mut harness = Harness::new(&["a", "b"]);
-    harness.cluster.has_executors = true;
-    harness.set("b", Condition::Deactivated).apply(SERVICE).run(60);
+    let harness = started_with(SERVICE, 60);
     assert_eq!(harness.placement(), "a");
     harness
 }
 
-fn migrate(harness: &mut Harness) {
-    harness.set("a", Condition::Deactivated).change(Change::Migrate { agents: vec!["a".to_owned()] }).run(15);
+fn started_with(file: &str, seconds: u64) -> Harness {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.set("b", Condition::Deactivated).apply(file).run(seconds);
+    harness
 }
 
-/// Returns the number of tasks on `a`, and of the instances that have not finished leaving it.
+fn migrate(harness: &mut Harness) {
+    request_move(harness, "a").run(15);
+}
+
+fn request_move<'a>(harness: &'a mut Harness, agent: &str) -> &'a mut Harness {
+    harness.set(agent, Condition::Deactivated).change(Change::Migrate { agents: vec![agent.to_owned()] })
+}
+
 fn remaining(harness: &Harness) -> (usize, usize) {
-    let verdict = harness.scheduler.drain_verdict(&["a".to_owned()], &|_| true, harness.now());
+    remaining_on(harness, "a")
+}
+
+/// Returns the number of tasks on an agent, and of the instances that have not finished leaving it.
+fn remaining_on(harness: &Harness, agent: &str) -> (usize, usize) {
+    let verdict = harness.scheduler.drain_verdict(&[agent.to_owned()], &|_| true, harness.now());
     (verdict.effects.iter().map(|it| it.tasks).sum(), verdict.moves.iter().map(|it| it.instances).sum())
 }
 
@@ -65,7 +80,7 @@ fn instance_in_an_update_is_awaited_until_its_job_stops() {
     let service = SERVICE.replace("stop_first = true, ", "");
     harness.apply(&format!("{service}; placement.max_per_agent = 1")).run(60);
     harness.change(Change::Restart { pull: false }).run(8);
-    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (1, 0)));
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (1, 1)));
     migrate(&mut harness);
     assert_eq!(remaining(&harness), (0, 1));
     harness.change(Change::Stop { purge: false }).run(1);
@@ -102,10 +117,8 @@ fn instance_that_keeps_crashing_is_awaited_only_once_it_has_stayed_healthy() {
 #[test]
 fn instance_that_has_crashed_is_awaited_if_it_stops_first() {
     for (stops_first, has_new_leader) in [(true, false), (true, true), (false, false), (false, true)] {
-        let mut harness = Harness::new(&["a", "b"]);
-        harness.cluster.has_executors = true;
         let service = SERVICE.replace("stop_first = true", &format!("stop_first = {stops_first}"));
-        harness.set("b", Condition::Deactivated).apply(&service).run(10);
+        let mut harness = started_with(&service, 10);
         crash_twice(&mut harness, "job.0.");
         if has_new_leader {
             harness.fail_over(1).run(3);
@@ -124,9 +137,7 @@ fn instance_that_has_crashed_is_awaited_if_it_stops_first() {
 
 #[test]
 fn instance_that_has_crashed_is_awaited_while_a_canary_lacks_stop_first() {
-    let mut harness = Harness::new(&["a", "b"]);
-    harness.cluster.has_executors = true;
-    harness.set("b", Condition::Deactivated).apply(&format!("count = 2; {SERVICE}")).run(60);
+    let mut harness = started_with(&format!("count = 2; {SERVICE}"), 60);
     let canary = SERVICE.replace("stop_first = true", "canaries = 1");
     harness.apply(&format!("count = 2; {canary}; env.NEW = 'yes'")).run(60);
     assert_eq!(harness.state(), JobState::AwaitingPromotion);
@@ -178,9 +189,7 @@ fn instance_that_has_crashed_is_awaited_once_its_working_task_is_stopped() {
 #[test]
 fn instance_is_awaited_if_a_promotion_has_stopped_its_task() {
     for (was_down, seconds) in [(false, 3), (false, 12), (true, 3), (true, 12)] {
-        let mut harness = Harness::new(&["a", "b"]);
-        harness.cluster.has_executors = true;
-        harness.set("b", Condition::Deactivated).apply(&format!("count = 2; {SERVICE}")).run(60);
+        let mut harness = started_with(&format!("count = 2; {SERVICE}"), 60);
         harness.cluster.set_outage("job", was_down);
         harness.run(60);
         let canary = SERVICE.replace("stop_first = true", "stop_first = true, canaries = 1");
@@ -211,19 +220,14 @@ fn instance_whose_broken_task_is_stopped_first_is_not_awaited() {
 fn instance_that_was_stopped_first_is_awaited_by_a_drain_of_its_next_agent() {
     let mut harness = started();
     crash_twice(&mut harness, "job.0.");
-    harness.set("b", Condition::Normal).set("a", Condition::Deactivated);
-    harness.change(Change::Migrate { agents: vec!["a".to_owned()] }).run(3);
+    request_move(harness.set("b", Condition::Normal), "a").run(3);
     harness.cluster.set_outage("job", true);
     harness.run(12);
     assert_eq!((harness.summary().healthy, harness.cluster.tasks_on("b").len()), (0, 1));
 
-    let agents = vec!["b".to_owned()];
-    let is_awaited = |harness: &Harness| {
-        !harness.scheduler.drain_verdict(&agents, &|_| true, harness.now()).moves.is_empty()
-    };
-    harness.set("b", Condition::Deactivated).change(Change::Migrate { agents: agents.clone() }).run(10);
-    assert!(is_awaited(&harness));
+    request_move(&mut harness, "b").run(10);
+    assert_eq!(remaining_on(&harness, "b").1, 1);
     harness.cluster.set_outage("job", false);
     harness.set("a", Condition::Normal).run(90);
-    assert!(!is_awaited(&harness));
+    assert_eq!(remaining_on(&harness, "b").1, 0);
 }

@@ -19,8 +19,8 @@ use mesos_api::v1::offer::operation::LaunchGroup;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{
-    AgentInfo, Attribute, Filters, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus,
-    resource, value,
+    AgentInfo, Attribute, DrainInfo, Filters, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState,
+    TaskStatus, resource, value,
 };
 use mesos_jobs::{ClusterView, Event, InventoryError, Scope};
 use mesos_resources::Resources;
@@ -117,6 +117,8 @@ pub(crate) struct Model {
     statuses: BTreeMap<String, Vec<TaskStatus>>,
     /// The final state and the time of every task that has ended.
     pub(crate) ends: BTreeMap<String, (TaskState, Time)>,
+    /// The agents whose drain has begun, until they are reactivated.
+    drained: BTreeSet<String>,
     /// Whether it is older than release 0.1.3.
     pub(crate) lacks_directory: bool,
     pub(crate) launches: Vec<(i64, TaskInfo)>,
@@ -194,6 +196,9 @@ impl Model {
 
     pub(crate) fn set_condition(&mut self, agent: &str, condition: Condition) {
         let before = self.conditions.insert(agent.to_owned(), condition).unwrap_or_default();
+        if condition == Condition::Normal {
+            self.drained.remove(agent);
+        }
         self.filters.retain(|(filtered, _), _| filtered != agent);
         self.without_offers = None;
         let has_returned =
@@ -322,6 +327,7 @@ impl Model {
 
     /// Kills an agent's tasks as a drain does. They end after `kill_delay`, which must not be zero.
     pub(crate) fn begin_drain(&mut self, agent: &str) {
+        self.drained.insert(agent.to_owned());
         for id in self.tasks_on(agent) {
             self.kill(&id);
             self.send_status(&id, agent, TaskState::TaskKilling, None);
@@ -615,6 +621,7 @@ impl Model {
                     active: !matches!(condition, Condition::Deactivated | Condition::Disconnected),
                     deactivated: (condition == Condition::Deactivated && !self.lacks_directory)
                         .then_some(true),
+                    drain_info: self.drained.contains(name).then(DrainInfo::default),
                     total_resources: total.to_protos(),
                     ..Default::default()
                 }),

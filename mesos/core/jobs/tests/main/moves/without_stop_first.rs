@@ -1,0 +1,117 @@
+//! A migration of a job that release 0.1.2 could run succeeds as it did there, unless it leaves a service down.
+
+use mesos_api::v1::TaskState;
+use mesos_jobs::Change;
+
+use super::{remaining, remaining_on, request_move, started_with};
+use crate::harness::{Condition, Harness};
+
+const SERVICE: &str = "update = { healthy_for = '30s', drain_delay = '5s' }; ports.http = 0; \
+                       readiness.command = 'a'; command = 'a'";
+
+/// Repeats the request as the CLI does, and returns whether the migration has finished within a time.
+fn migrates_within(harness: &mut Harness, agent: &str, seconds: u64) -> bool {
+    (0..seconds).any(|_| {
+        request_move(harness, agent).run(1);
+        remaining_on(harness, agent) == (0, 0)
+    })
+}
+
+/// Returns a healthy service whose migration from `a` has timed out, because its successor on `b` is not ready.
+fn stuck() -> Harness {
+    let mut harness = started_with(SERVICE, 60);
+    request_move(harness.set("b", Condition::Normal), "a").run(3);
+    let successor = harness.cluster.tasks_on("b").remove(0);
+    harness.cluster.set_lapsing(&successor, true);
+    assert!(!migrates_within(&mut harness, "a", 60));
+    assert_eq!(remaining(&harness), (1, 1));
+    harness
+}
+
+fn crash_on_a(harness: &mut Harness) -> &mut Harness {
+    let task = harness.cluster.tasks_on("a").remove(0);
+    harness.end_task(&task, TaskState::TaskFailed)
+}
+
+#[test]
+fn instance_that_crashes_during_its_move_is_awaited_across_failovers() {
+    let mut harness = started_with(SERVICE, 60);
+    assert!(!migrates_within(&mut harness, "a", 5));
+    crash_on_a(&mut harness).run(60);
+    harness.fail_over(1).run(60);
+    harness.set("a", Condition::Absent).run(5);
+    assert!(!migrates_within(&mut harness, "a", 10));
+    assert!(!migrates_within(harness.set("b", Condition::Normal), "a", 25));
+    assert!(migrates_within(&mut harness, "a", 15));
+}
+
+#[test]
+fn instance_that_recovers_during_its_move_is_awaited() {
+    let mut harness = started_with(SERVICE, 60);
+    let task = harness.tasks().remove(0);
+    harness.cluster.set_lapsing(&task, true);
+    harness.run(1);
+    assert!(!migrates_within(&mut harness, "a", 3));
+    harness.cluster.set_lapsing(&task, false);
+    assert!(!migrates_within(&mut harness, "a", 3));
+    assert!(!migrates_within(crash_on_a(&mut harness), "a", 60));
+}
+
+#[test]
+fn drain_without_a_migration_ends_the_wait() {
+    let mut harness = stuck();
+    harness.cluster.begin_drain("a");
+    assert!(migrates_within(&mut harness, "a", 5));
+    assert_eq!(harness.summary().healthy, 0);
+}
+
+#[test]
+fn reactivation_or_loss_of_the_agent_ends_the_wait() {
+    for condition in [Condition::Normal, Condition::Unreachable] {
+        let mut harness = stuck();
+        crash_on_a(&mut harness).run(10);
+        assert_eq!(remaining(&harness), (0, 1));
+        harness.set("a", condition).run(3);
+        assert_eq!(remaining(&harness), (0, 0), "{condition:?}");
+        assert_eq!(harness.summary().healthy, 0);
+    }
+}
+
+#[test]
+fn drain_of_the_agent_of_a_broken_successor_does_not_wait() {
+    for has_old_task in [true, false] {
+        let mut harness = stuck();
+        if !has_old_task {
+            crash_on_a(&mut harness).run(1);
+        }
+        assert!(migrates_within(&mut harness, "b", 5), "old task: {has_old_task}");
+        assert_eq!(remaining(&harness).1, 1);
+    }
+}
+
+#[test]
+fn drain_of_the_agent_of_a_healthy_successor_does_not_wait_while_the_old_task_serves() {
+    let mut harness = started_with(SERVICE, 60);
+    request_move(harness.set("b", Condition::Normal), "a").run(10);
+    assert!(migrates_within(&mut harness, "b", 10));
+    assert_eq!((harness.summary().healthy, harness.placement().as_str()), (1, "a"));
+}
+
+#[test]
+fn instance_that_has_made_room_is_awaited_until_another_agent_takes_it() {
+    let mut harness = started_with(&format!("{SERVICE}; placement.max_per_agent = 1"), 60);
+    harness.change(Change::Restart { pull: false }).run(8);
+    assert!(!migrates_within(&mut harness, "a", 900));
+    harness.cluster.set_outage("job", true);
+    assert!(migrates_within(harness.set("b", Condition::Normal), "a", 5));
+}
+
+#[test]
+fn instance_that_a_failed_rollout_has_left_broken_is_not_awaited() {
+    let mut harness = started_with(&format!("{SERVICE}; placement.max_per_agent = 1"), 60);
+    harness.change(Change::Restart { pull: false }).run(8);
+    harness.cluster.set_outage("job", true);
+    harness.run(1800);
+    assert!(!harness.summary().rollout.state.is_active());
+    assert!(migrates_within(&mut harness, "a", 5));
+}
