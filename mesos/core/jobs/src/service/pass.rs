@@ -241,6 +241,8 @@ impl Pass {
             Stage::Broken if !instance.has_running_task() && !may_take_slot => Decision::Start,
             Stage::Broken | Stage::Queued if has_free_slot => Decision::BeginTurn,
             Stage::Broken if self.was_down => Decision::Repair,
+            // A drain must not wait for a slot to remove a broken task. The instance restarts as after a crash.
+            Stage::Broken if instance.running_tasks().all(|task| task.is_evicted) => Decision::Start,
             Stage::Broken | Stage::Queued => Decision::Keep,
         }
     }

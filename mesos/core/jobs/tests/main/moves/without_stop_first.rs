@@ -98,6 +98,20 @@ fn drain_of_the_agent_of_a_healthy_successor_does_not_wait_while_the_old_task_se
 }
 
 #[test]
+fn broken_job_holds_up_no_drain_of_a_rolling_maintenance() {
+    for count in [1, 3] {
+        let mut harness = started_with(&format!("count = {count}; {SERVICE}"), 60);
+        harness.cluster.set_outage("job", true);
+        harness.set("b", Condition::Normal).run(60);
+        for agent in ["a", "b", "a"] {
+            assert!(migrates_within(&mut harness, agent, 5), "{count} instances, agent {agent}");
+            harness.run(10);
+            harness.set(agent, Condition::Normal).run(10);
+        }
+    }
+}
+
+#[test]
 fn instance_that_has_made_room_is_awaited_until_another_agent_takes_it() {
     let mut harness = started_with(&format!("{SERVICE}; placement.max_per_agent = 1"), 60);
     harness.change(Change::Restart { pull: false }).run(8);
