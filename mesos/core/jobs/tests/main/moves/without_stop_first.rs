@@ -112,6 +112,20 @@ fn broken_job_holds_up_no_drain_of_a_rolling_maintenance() {
 }
 
 #[test]
+fn new_leader_does_not_await_a_task_that_has_never_been_healthy() {
+    for (check, seconds) in [("health", 3), ("readiness", 25)] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.set("b", Condition::Deactivated).apply(&SERVICE.replace("readiness", check)).run(3);
+        let task = harness.tasks().remove(0);
+        harness.cluster.set_lapsing(&task, true);
+        harness.run(3);
+        harness.fail_over(1).run(2);
+        assert_eq!(harness.summary().healthy, 0);
+        assert!(migrates_within(&mut harness, "a", seconds), "{check}");
+    }
+}
+
+#[test]
 fn instance_that_has_made_room_is_awaited_until_another_agent_takes_it() {
     let mut harness = started_with(&format!("{SERVICE}; placement.max_per_agent = 1"), 60);
     harness.change(Change::Restart { pull: false }).run(8);
