@@ -139,7 +139,7 @@ impl Job {
         for instance in self.instances.values_mut() {
             for task in instance.all_tasks_mut() {
                 task.since = now;
-                task.lapsed_at = task.may_have_been_healthy().then_some(now);
+                task.lapsed_at = (task.phase != Phase::Staging).then_some(now);
                 if let Some(spec) = self.header.spec_of(task.revision)
                     && task.amounts.is_empty()
                 {

@@ -217,15 +217,6 @@ impl Task {
         !self.is_stopping() && (self.is_healthy() || has_just_lapsed || self.unconfirmed_since.is_some())
     }
 
-    /// The log has only the latest phase, and only a readiness check takes a task back to [`Phase::Starting`].
-    pub(crate) fn may_have_been_healthy(&self) -> bool {
-        match self.phase {
-            Phase::Staging => false,
-            Phase::Starting => self.has_readiness_check,
-            Phase::Healthy | Phase::Unhealthy | Phase::Draining | Phase::Killing => true,
-        }
-    }
-
     /// Returns whether it should get clients.
     pub(crate) fn is_discoverable(&self) -> bool {
         self.is_healthy() && self.dead_port.is_none()

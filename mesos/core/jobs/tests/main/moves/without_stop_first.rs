@@ -112,8 +112,8 @@ fn broken_job_holds_up_no_drain_of_a_rolling_maintenance() {
 }
 
 #[test]
-fn new_leader_does_not_await_a_task_that_has_never_been_healthy() {
-    for (check, seconds) in [("health", 3), ("readiness", 25)] {
+fn new_leader_gives_a_starting_task_time_to_report_and_does_not_await_its_successor() {
+    for check in ["health", "readiness"] {
         let mut harness = Harness::new(&["a", "b"]);
         harness.set("b", Condition::Deactivated).apply(&SERVICE.replace("readiness", check)).run(3);
         let task = harness.tasks().remove(0);
@@ -121,7 +121,9 @@ fn new_leader_does_not_await_a_task_that_has_never_been_healthy() {
         harness.run(3);
         harness.fail_over(1).run(2);
         assert_eq!(harness.summary().healthy, 0);
-        assert!(migrates_within(&mut harness, "a", seconds), "{check}");
+        // Its agent may have yet to report that it has become healthy.
+        assert!(!migrates_within(&mut harness, "a", 15), "{check}");
+        assert!(migrates_within(&mut harness, "a", 5), "{check}");
     }
 }
 
