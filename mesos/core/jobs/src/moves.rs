@@ -26,11 +26,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Departure {
-    /// A rollout has stopped its working task there, and the drain can take the successor's only place. The wait ends
-    /// when another agent has a task of the instance.
-    MadeRoom,
-    /// Its task there was healthy during the migration. The wait ends when the instance has stayed healthy elsewhere, or
-    /// when the operator reactivates or drains the agent.
+    /// Its task there was healthy during the migration, or was still finishing its work after a rollout had stopped it.
+    /// The wait ends when the instance has stayed healthy elsewhere, or when the operator reactivates or drains the agent.
     WasHealthy,
     /// `update.stop_first` stops its task there. The wait ends only when it has a ready task that may stay.
     StopsFirst,
@@ -44,16 +41,9 @@ impl Instance {
     }
 
     fn has_arrived(&self, agent: &str, departure: Departure, healthy_for: Duration, now: Time) -> bool {
-        self.tasks.iter().any(|task| {
-            let has_served = task.has_served_for(healthy_for, now);
-            let is_elsewhere = task.agent != agent;
-            match departure {
-                _ if has_served && !task.is_evicted => true,
-                Departure::MadeRoom => is_elsewhere && !task.is_stopping(),
-                Departure::WasHealthy => is_elsewhere && has_served,
-                Departure::StopsFirst => false,
-            }
-        })
+        let counts =
+            |task: &Task| !task.is_evicted || departure == Departure::WasHealthy && task.agent != agent;
+        self.tasks.iter().any(|task| counts(task) && task.has_served_for(healthy_for, now))
     }
 
     fn end_arrived_moves(&mut self, healthy_for: Duration, now: Time) {
@@ -64,19 +54,11 @@ impl Instance {
         }
     }
 
-    /// Returns whether a move continues only while its agent waits to be drained.
-    fn depends_on_agent(&self, agent: &str, departure: Departure, is_in_rollout: bool) -> bool {
-        match departure {
-            Departure::MadeRoom => !is_in_rollout,
-            Departure::WasHealthy => !self.tasks.iter().any(|task| task.is_evicted && task.agent == agent),
-            Departure::StopsFirst => false,
-        }
-    }
-
-    fn end_abandoned_moves(&mut self, is_rolling_out: bool, inventory: &Inventory, step: &mut Step) {
+    /// Ends the moves whose agent no longer waits to be drained. That matters only once its healthy task is lost.
+    fn end_abandoned_moves(&mut self, inventory: &Inventory, step: &mut Step) {
         let is_watched = |(agent, departure): &(&String, &Departure)| {
-            let is_draining = inventory.agent(agent).is_some_and(|it| it.is_draining);
-            self.depends_on_agent(agent, **departure, is_rolling_out && !is_draining)
+            let is_leaving = |task: &Task| task.agent == **agent && task.is_evicted && task.is_healthy();
+            **departure == Departure::WasHealthy && !self.tasks.iter().any(is_leaving)
         };
         let watched: Vec<_> =
             self.departures.iter().filter(is_watched).map(|(agent, _)| agent.clone()).collect();
@@ -131,7 +113,7 @@ impl Job {
             return (is_awaited && !task.is_evicted).then_some(Departure::StopsFirst);
         }
         // A migration repeats its request, so this also covers a task that recovers later.
-        let is_healthy = task.is_healthy() && instance.failures < CRASH_LOOP_FAILURES;
+        let is_healthy = (task.is_healthy() || task.makes_room) && instance.failures < CRASH_LOOP_FAILURES;
         let is_awaited = is_healthy || task.has_served_for(healthy_for, now);
         let is_covered =
             instance.tasks.iter().any(|it| it.agent != task.agent && it.has_served_for(healthy_for, now));
@@ -151,14 +133,13 @@ impl Job {
     pub(crate) fn finish_moves(&mut self, inventory: &Inventory, step: &mut Step) {
         let extent = self.extent();
         let healthy_for = self.spec().update.healthy_for.0;
-        let is_rolling_out = self.header.rollout.state.is_active();
         for (key, instance) in self.instances.iter_mut() {
             if !instance.departures.is_empty() && extent.standing(*key, instance) != Standing::Wanted {
                 instance.edit().departures.clear();
             }
             if step.is_subscribed {
                 instance.end_arrived_moves(healthy_for, step.now);
-                instance.end_abandoned_moves(is_rolling_out, inventory, step);
+                instance.end_abandoned_moves(inventory, step);
             }
         }
     }

@@ -139,10 +139,9 @@ impl Job {
     fn try_to_stop(&mut self, blocker: &Blocker, placement: &mut Placement<'_>, step: &mut Step) -> bool {
         let Blocker { key, task, spec, .. } = blocker;
         let (prospect, agent) = self.prospect(blocker, placement, step.now);
-        // The task works, whatever went before, so a drain of its agent must wait for the successor.
+        // The task works, whatever went before, so a drain of its agent must not succeed until a successor does.
         let can_move = self.spec().kind == Kind::Service && task.volumes.is_empty();
-        let departure =
-            if self.must_run_alone(task, spec) { Departure::StopsFirst } else { Departure::MadeRoom };
+        let is_awaited_by_drains = can_move && self.must_run_alone(task, spec);
         let instance = self.instances.get_or_add(*key);
         let has_seen_all_offers =
             instance.may_stop_since.is_some_and(|since| since + PLACEMENT_TIME <= step.now);
@@ -167,8 +166,9 @@ impl Job {
                 instance.keep_room(Room::of_task(task));
                 instance.keep_room(Room::of_spec(spec, &agent));
                 instance.stop(|_| true, StopReason::MakesRoom, step);
-                if can_move {
-                    instance.record_departure(&task.agent, departure);
+                instance.tasks_mut().for_each(|task| task.edit().makes_room = true);
+                if is_awaited_by_drains {
+                    instance.record_departure(&task.agent, Departure::StopsFirst);
                 }
                 let awaited = placement.awaited.entry(spec.role.clone()).or_default();
                 *awaited = *awaited + Amounts::of_spec(spec).beyond(Amounts::of_task(task));

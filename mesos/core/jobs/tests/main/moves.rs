@@ -80,7 +80,7 @@ fn instance_in_an_update_is_awaited_until_its_job_stops() {
     let service = SERVICE.replace("stop_first = true, ", "");
     harness.apply(&format!("{service}; placement.max_per_agent = 1")).run(60);
     harness.change(Change::Restart { pull: false }).run(8);
-    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (1, 1)));
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (1, 0)));
     migrate(&mut harness);
     assert_eq!(remaining(&harness), (0, 1));
     harness.change(Change::Stop { purge: false }).run(1);

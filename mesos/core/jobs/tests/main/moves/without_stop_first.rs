@@ -127,21 +127,40 @@ fn new_leader_gives_a_starting_task_time_to_report_and_does_not_await_its_succes
     }
 }
 
-#[test]
-fn instance_that_has_made_room_is_awaited_until_another_agent_takes_it() {
+/// Returns a service whose rollout has just stopped its only task, which still serves its clients.
+fn making_room() -> Harness {
     let mut harness = started_with(&format!("{SERVICE}; placement.max_per_agent = 1"), 60);
     harness.change(Change::Restart { pull: false }).run(8);
-    assert!(!migrates_within(&mut harness, "a", 900));
-    harness.cluster.set_outage("job", true);
-    assert!(migrates_within(harness.set("b", Condition::Normal), "a", 5));
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (1, 0)));
+    harness
 }
 
 #[test]
-fn instance_that_a_failed_rollout_has_left_broken_is_not_awaited() {
-    let mut harness = started_with(&format!("{SERVICE}; placement.max_per_agent = 1"), 60);
-    harness.change(Change::Restart { pull: false }).run(8);
+fn instance_whose_task_is_making_room_is_awaited_until_its_successor_is_healthy() {
+    let mut harness = making_room();
+    assert!(!migrates_within(harness.fail_over(1), "a", 60));
     harness.cluster.set_outage("job", true);
-    harness.run(1800);
-    assert!(!harness.summary().rollout.state.is_active());
-    assert!(migrates_within(&mut harness, "a", 5));
+    assert!(!migrates_within(harness.set("b", Condition::Normal), "a", 60));
+    harness.cluster.set_outage("job", false);
+    assert!(migrates_within(&mut harness, "a", 40));
+}
+
+#[test]
+fn instance_that_a_rollout_has_left_broken_is_not_awaited() {
+    for (seconds, is_rolling_out) in [(30, true), (1800, false)] {
+        let mut harness = making_room();
+        harness.cluster.set_outage("job", true);
+        harness.run(seconds);
+        assert_eq!(harness.summary().rollout.state.is_active(), is_rolling_out);
+        assert!(migrates_within(&mut harness, "a", 5), "after {seconds} s");
+    }
+}
+
+#[test]
+fn abandoned_move_is_forgotten_when_the_old_task_hangs() {
+    let mut harness = stuck();
+    harness.set("a", Condition::Normal).run(600);
+    harness.cluster.set_outage("job", true);
+    harness.run(5);
+    assert!(migrates_within(&mut harness, "a", 20));
 }
