@@ -8,7 +8,7 @@ use std::time::Duration;
 use stout::Time;
 
 use crate::header::{Header, Version};
-use crate::instance::{Exit, Instance, Key};
+use crate::instance::{Instance, Key};
 use crate::job::Job;
 use crate::spec::Spec;
 
@@ -53,9 +53,15 @@ impl Header {
 }
 
 impl Instance {
+    /// Returns the revision of the task that has ended last. One that a migration is stopping counts as ended.
+    fn lost_revision(&self) -> Option<u64> {
+        let evicted = self.tasks.last().filter(|task| task.is_evicted && task.is_stopping());
+        evicted.map(|task| task.revision).or(self.last_exit.as_ref().map(|exit| exit.revision))
+    }
+
     /// Returns whether it has lost an outdated task before its turn.
     pub(crate) fn must_fall_back(&self, fallback: Fallback) -> bool {
-        let Some(Exit { revision, .. }) = self.last_exit else { return false };
+        let Some(revision) = self.lost_revision() else { return false };
         let is_outdated = revision == fallback.stable
             || !fallback.is_stateful && ![0, fallback.current].contains(&revision);
         is_outdated && !self.is_updating && !self.has_running_task()
@@ -91,7 +97,7 @@ impl Job {
     }
 
     pub(crate) fn version_for(&self, key: Key, instance: &Instance) -> &Version {
-        match instance.last_exit.as_ref().and_then(|_| self.header.fallback()) {
+        match instance.lost_revision().and_then(|_| self.header.fallback()) {
             Some((fallback, stable)) if instance.must_fall_back(fallback) => stable,
             _ => self.header.version_of(key),
         }

@@ -1,5 +1,7 @@
 //! A migration of a job that release 0.1.2 could run succeeds as it did there, unless it leaves a service down.
 
+use std::time::Duration;
+
 use mesos_api::v1::TaskState;
 use mesos_jobs::Change;
 
@@ -163,4 +165,22 @@ fn abandoned_move_is_forgotten_when_the_old_task_hangs() {
     harness.cluster.set_outage("job", true);
     harness.run(5);
     assert!(migrates_within(&mut harness, "a", 20));
+}
+
+#[test]
+fn broken_instance_moves_with_the_stable_version_before_its_turn() {
+    let service = format!("count = 2; {SERVICE}");
+    let mut harness = started_with(&service, 60);
+    harness.cluster.kill_delay = Duration::from_secs(3);
+    let broken = harness.tasks().remove(1);
+    harness.set("b", Condition::Normal).apply(&format!("{service}; env.NEW = 'yes'")).run(2);
+    let successor = harness.tasks().into_iter().rfind(|id| id.starts_with("job.0.")).unwrap();
+    harness.cluster.set_lapsing(&successor, true);
+    harness.cluster.set_lapsing(&broken, true);
+    harness.run(30);
+    request_move(&mut harness, "a").run(10);
+    let rows = harness.status().instances;
+    let moved: Vec<_> =
+        rows.iter().filter(|row| row.index == 1).map(|row| (row.agent_id.as_deref(), row.version)).collect();
+    assert_eq!(moved, [(Some("b"), 1)]);
 }
