@@ -40,6 +40,11 @@ impl Instance {
         }
     }
 
+    /// Returns whether one of its tasks is healthy, and not merely between two crashes.
+    pub(crate) fn counts_as_healthy(&self, task: &Task, healthy_for: Duration, now: Time) -> bool {
+        task.is_healthy() && self.failures < CRASH_LOOP_FAILURES || task.has_served_for(healthy_for, now)
+    }
+
     fn has_arrived(&self, agent: &str, departure: Departure, healthy_for: Duration, now: Time) -> bool {
         let counts =
             |task: &Task| !task.is_evicted || departure == Departure::WasHealthy && task.agent != agent;
@@ -113,8 +118,7 @@ impl Job {
             return (is_awaited && !task.is_evicted).then_some(Departure::StopsFirst);
         }
         // A migration repeats its request, so this also covers a task that recovers later.
-        let is_healthy = (task.is_healthy() || task.makes_room) && instance.failures < CRASH_LOOP_FAILURES;
-        let is_awaited = is_healthy || task.has_served_for(healthy_for, now);
+        let is_awaited = task.makes_room || instance.counts_as_healthy(task, healthy_for, now);
         let is_covered =
             instance.tasks.iter().any(|it| it.agent != task.agent && it.has_served_for(healthy_for, now));
         (is_awaited && !is_covered).then_some(Departure::WasHealthy)

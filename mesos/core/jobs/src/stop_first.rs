@@ -142,6 +142,7 @@ impl Job {
         // The task works, whatever went before, so a drain of its agent must not succeed until a successor does.
         let can_move = self.spec().kind == Kind::Service && task.volumes.is_empty();
         let is_awaited_by_drains = can_move && self.must_run_alone(task, spec);
+        let healthy_for = self.spec().update.healthy_for.0;
         let instance = self.instances.get_or_add(*key);
         let has_seen_all_offers =
             instance.may_stop_since.is_some_and(|since| since + PLACEMENT_TIME <= step.now);
@@ -166,7 +167,9 @@ impl Job {
                 instance.keep_room(Room::of_task(task));
                 instance.keep_room(Room::of_spec(spec, &agent));
                 instance.stop(|_| true, StopReason::MakesRoom, step);
-                instance.tasks_mut().for_each(|task| task.edit().makes_room = true);
+                if instance.counts_as_healthy(task, healthy_for, step.now) {
+                    instance.tasks_mut().for_each(|task| task.edit().makes_room = true);
+                }
                 if is_awaited_by_drains {
                     instance.record_departure(&task.agent, Departure::StopsFirst);
                 }

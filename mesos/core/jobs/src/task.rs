@@ -93,7 +93,7 @@ pub(crate) struct StoredTask {
     /// Whether its executor has reported `TASK_KILLING` although the job server was not stopping it.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_being_killed: bool,
-    /// Whether it worked when it was stopped, although its successor had not started.
+    /// Whether it counted as healthy when it was stopped to make room for its successor.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) makes_room: bool,
     /// Whether it must move to another agent.

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use mesos_api::v1::TaskState;
 use mesos_jobs::Change;
+use mesos_jobs::view::InstanceState;
 
 use super::{remaining, remaining_on, request_move, started_with};
 use crate::harness::{Condition, Harness};
@@ -183,4 +184,15 @@ fn broken_instance_moves_with_the_stable_version_before_its_turn() {
     let moved: Vec<_> =
         rows.iter().filter(|row| row.index == 1).map(|row| (row.agent_id.as_deref(), row.version)).collect();
     assert_eq!(moved, [(Some("b"), 1)]);
+}
+
+#[test]
+fn instance_whose_task_hung_before_it_made_room_is_not_awaited() {
+    let mut harness = started_with(&format!("{SERVICE}; placement.max_per_agent = 1"), 60);
+    harness.cluster.kill_delay = Duration::from_secs(10);
+    harness.cluster.set_outage("job", true);
+    harness.run(1);
+    harness.change(Change::Restart { pull: false }).run(8);
+    assert_eq!(harness.status().instances[0].state, InstanceState::Stopping);
+    assert!(migrates_within(&mut harness, "a", 15));
 }
