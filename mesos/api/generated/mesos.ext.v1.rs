@@ -127,6 +127,9 @@ pub mod agent_directory {
         >,
         #[prost(enumeration = "agent::FeatureSource", optional, tag = "7")]
         pub feature_source: ::core::option::Option<i32>,
+        /// Whether a registered agent has lost its connection. The list of agents does not show that for a deactivated one.
+        #[prost(bool, optional, tag = "8")]
+        pub disconnected: ::core::option::Option<bool>,
     }
     /// Nested message and enum types in `Agent`.
     pub mod agent {

@@ -71,6 +71,7 @@ fn entry(id: &AgentId, state: State) -> Agent {
 fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred) -> Agent {
     let mut entry = entry(&agent.id, State::Registered);
     entry.hostname = Some(agent.info.hostname.clone());
+    entry.disconnected = (!agent.is_connected()).then_some(true);
     if let Some(announcement) = &agent.announcement {
         entry.release.clone_from(&announcement.release);
         entry.features.clone_from(&announcement.features);
