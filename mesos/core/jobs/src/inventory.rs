@@ -72,6 +72,8 @@ pub(crate) struct KnownAgent {
     pub(crate) is_active: bool,
     /// Whether the master cannot pass on a request to kill a task.
     pub(crate) is_disconnected: bool,
+    /// Whether it has lost its connection, even if it is deactivated.
+    is_silent: bool,
     /// Whether a drain kills its tasks, or has done so.
     pub(crate) is_draining: bool,
     pub(crate) attributes: Attributes,
@@ -217,6 +219,9 @@ impl Inventory {
         for agent in directory.agents {
             let id = agent.agent_id.value.clone();
             if agent.state() == State::Registered {
+                if let Some(known) = self.agents.get_mut(&id) {
+                    known.is_silent |= agent.disconnected();
+                }
                 // It may return with another release.
                 let is_down = self.agents.get(&id).is_some_and(|known| known.is_disconnected);
                 let is_known = agent.feature_source() != FeatureSource::None && !is_down;
@@ -285,6 +290,7 @@ impl Inventory {
             address: ip_of_pid(agent.pid()).unwrap_or(&info.hostname).to_owned(),
             is_active: agent.active && !agent.deactivated(),
             is_disconnected: !agent.active && !agent.deactivated(),
+            is_silent: !agent.active && !agent.deactivated(),
             is_draining: agent.drain_info.is_some(),
             attributes: Attributes::new(&info.hostname, info.domain.as_ref(), &info.attributes),
         };
@@ -400,6 +406,12 @@ impl Inventory {
         let is_listed =
             self.agent(id).map_or_else(|| self.absent_agents.contains_key(id), |it| it.is_disconnected);
         is_listed && !self.is_unsupported()
+    }
+
+    /// Returns whether an agent may have status updates that it cannot send at the moment.
+    pub(crate) fn may_withhold_updates(&self, id: &str) -> bool {
+        let is_silent = self.agent(id).map_or_else(|| self.is_expected_back(id), |agent| agent.is_silent);
+        is_silent && !self.is_unsupported()
     }
 
     /// Returns whether an agent is disconnected, and the master has not given it up yet.

@@ -9,6 +9,7 @@ mod observation;
 mod pass;
 mod provisional;
 mod replayed_evidence;
+mod unreported;
 
 use std::time::Duration;
 
@@ -58,6 +59,7 @@ impl Job {
             self.replace_tasks_with_outdated_files(step);
             self.confirm_edits(step);
         }
+        self.spare_unreported_tasks(inventory, step);
         let mut passes = Passes::new(self, inventory, step);
         if passes.current.is_paused {
             inventory.poll(drain_lock::POLL_INTERVAL, step);

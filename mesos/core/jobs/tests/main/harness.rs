@@ -143,6 +143,13 @@ impl Harness {
         self
     }
 
+    /// Does what the server does before a change.
+    pub(crate) fn prepare_change(&mut self, change: &Change) -> &mut Self {
+        self.due = self.now();
+        self.scheduler.request_agents_for("job", change, self.due);
+        self
+    }
+
     /// Does what the server does before its verdict on a drain.
     pub(crate) fn prepare_drain(&mut self, agents: &[String]) -> &mut Self {
         self.due = self.now();

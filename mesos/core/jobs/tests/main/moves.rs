@@ -1,5 +1,6 @@
 //! When the migration of an instance counts as finished.
 
+mod unreported;
 mod without_stop_first;
 
 use mesos_api::v1::TaskState;

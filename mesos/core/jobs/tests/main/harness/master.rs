@@ -42,6 +42,8 @@ pub(crate) enum Condition {
     Deactivated,
     /// It runs its tasks, and has lost its connection a moment ago.
     Disconnected,
+    /// It has lost its connection, which the list of agents does not show.
+    DeactivatedAndDisconnected,
     /// Launches fail.
     DiskFull,
     /// Its authorizer denies launches.
@@ -55,8 +57,16 @@ pub(crate) enum Condition {
 }
 
 impl Condition {
+    fn is_deactivated(self) -> bool {
+        matches!(self, Self::Deactivated | Self::DeactivatedAndDisconnected)
+    }
+
+    fn is_disconnected(self) -> bool {
+        matches!(self, Self::Disconnected | Self::DeactivatedAndDisconnected)
+    }
+
     pub(crate) fn is_registered(self) -> bool {
-        matches!(self, Self::Normal | Self::Deactivated | Self::Disconnected | Self::DiskFull | Self::Denying)
+        !matches!(self, Self::Unreachable | Self::Absent | Self::Unknown)
     }
 }
 
@@ -585,6 +595,7 @@ impl Model {
                 Condition::Unreachable => State::Unreachable,
                 _ => State::Registered,
             });
+            agent.disconnected = self.condition(name).is_disconnected().then_some(true);
             let features = Feature::ALL.into_iter().filter(|it| self.missing_features.get(name) != Some(it));
             agent.features = features.map(|feature| feature.name().to_owned()).collect();
             agent.set_feature_source(FeatureSource::Announced);
@@ -618,9 +629,8 @@ impl Model {
                 Condition::Unreachable | Condition::Unknown => {}
                 condition => agents.agents.push(get_agents::Agent {
                     agent_info: info,
-                    active: !matches!(condition, Condition::Deactivated | Condition::Disconnected),
-                    deactivated: (condition == Condition::Deactivated && !self.lacks_directory)
-                        .then_some(true),
+                    active: !condition.is_deactivated() && !condition.is_disconnected(),
+                    deactivated: (condition.is_deactivated() && !self.lacks_directory).then_some(true),
                     drain_info: self.drained.contains(name).then(DrainInfo::default),
                     total_resources: total.to_protos(),
                     ..Default::default()

@@ -1,0 +1,45 @@
+//! A task that is not healthy may have recovered while its agent could not report that.
+
+use mesos_jobs::Change;
+
+use super::{remaining, started_with};
+use crate::harness::{Condition, Harness};
+
+const SERVICE: &str = "readiness.command = 'a'; command = 'a'";
+
+/// Returns a service and its unready task, whose replacement began while its agent was disconnected.
+fn replaced_while_disconnected(is_migration: bool) -> (Harness, String) {
+    let mut harness = started_with(SERVICE, 60);
+    let task = harness.tasks().remove(0);
+    harness.cluster.set_lapsing(&task, true);
+    harness.run(60);
+    let (condition, change) = if is_migration {
+        (Condition::DeactivatedAndDisconnected, Change::Migrate { agents: vec!["a".to_owned()] })
+    } else {
+        (Condition::Disconnected, Change::Restart { pull: false })
+    };
+    harness.set("a", condition).prepare_change(&change).run(1);
+    harness.change(change).run(60);
+    assert_eq!(harness.tasks(), [task.as_str()], "migration: {is_migration}");
+    harness.set("a", Condition::Deactivated).run(8);
+    (harness, task)
+}
+
+#[test]
+fn task_stays_if_its_agent_returns_and_reports_it_healthy() {
+    for is_migration in [true, false] {
+        let (mut harness, task) = replaced_while_disconnected(is_migration);
+        harness.cluster.set_lapsing(&task, false);
+        harness.run(60);
+        assert_eq!((harness.summary().healthy, harness.tasks()), (1, vec![task]));
+    }
+}
+
+#[test]
+fn task_is_stopped_if_it_is_still_broken_after_its_agent_has_returned() {
+    for is_migration in [true, false] {
+        let (mut harness, _) = replaced_while_disconnected(is_migration);
+        harness.run(20);
+        assert_eq!(remaining(&harness), (0, 0), "migration: {is_migration}");
+    }
+}
