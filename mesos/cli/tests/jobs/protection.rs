@@ -72,6 +72,34 @@ fn task_that_must_stop_first_stays_on_a_disconnected_agent() {
 }
 
 #[test]
+fn starting_task_is_moved_only_after_its_agent_has_returned_and_the_drain_warns() {
+    let mut cluster = Cluster::separate(1, &[], &[]);
+    let shell = Shell::of(&cluster);
+    let port = mesos_testing::free_port();
+    let _server = super::serve(&shell, port, "");
+    let server = format!("--server 127.0.0.1:{port}");
+    let health = "health = { command = 'false', grace_period = '1h' }";
+    write(&shell, "web", &[SERVICE, health, "update.timeout = '8s'"]);
+    shell.output(&format!("job apply web.toml --detach {server}"));
+    let instance =
+        |shell: &Shell<'_>| shell.json(&format!("job status web {server}"))["instances"][0].clone();
+    until("the task", || instance(&shell).to_string().contains("has not passed yet").then_some(()));
+    let agent = instance(&shell)["agent_id"].as_str().unwrap().to_owned();
+    cluster.agent_daemon(0).kill();
+    cluster.until_disconnected(0);
+
+    let drain = format!("maintenance drain {agent} {server} --migrate");
+    let shell = Shell::of(&cluster);
+    shell.fails(&format!("{drain} --migrate-timeout 3secs"), "timed out");
+    assert_eq!(instance(&shell)["state"], "starting");
+    let mut repeated = Daemon::spawn(shell.scratch, "drain", shell.command(&drain));
+    until("the wait", || repeated.log().contains("moving 1 of its tasks").then_some(()));
+    cluster.restart_agent(0);
+    assert!(repeated.wait().success(), "{}", repeated.log());
+    assert!(repeated.log().contains("warning: job web has 0 of 1 instances healthy"), "{}", repeated.log());
+}
+
+#[test]
 fn update_that_no_agent_supports_is_refused() {
     let cluster = Cluster::separate(1, &[], &[]);
     let shell = Shell::of(&cluster);

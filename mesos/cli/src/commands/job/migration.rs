@@ -165,7 +165,11 @@ impl Affected {
             let mut remaining = self.request_moves().await?;
             remaining.extend(self.unfinished_moves().await?);
             if remaining.is_empty() {
-                return Ok(!printed.is_empty());
+                let has_waited = !printed.is_empty();
+                if has_waited {
+                    self.warn_of_unhealthy_services();
+                }
+                return Ok(has_waited);
             }
             if began.elapsed() >= limit {
                 bail!("timed out after {}: {}", stout::duration::format(limit), remaining.join("; "));
@@ -177,6 +181,19 @@ impl Affected {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
             self.refresh().await?;
+        }
+    }
+
+    /// A migration does not wait for the health of an instance that was already broken.
+    fn warn_of_unhealthy_services(&self) {
+        for job in self.jobs.iter().filter(|job| job.spec.kind == Kind::Service && !job.spec.is_stateful()) {
+            let Summary { name, healthy, count, .. } = &job.summary;
+            if *healthy < *count as usize {
+                let problem = in_parentheses(job.first_problem());
+                note(&plain(&format!(
+                    "warning: job {name} has {healthy} of {count} instances healthy{problem}"
+                )));
+            }
         }
     }
 
