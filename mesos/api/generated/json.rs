@@ -14134,7 +14134,8 @@ impl WriteJson for crate::ext::v1::agent_directory::Agent {
         writer.optional("\"release\":", &self.release);
         writer.list("\"features\":", &self.features);
         writer.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>("\"feature_source\":", self.feature_source);
-        writer.optional("\"disconnected\":", &self.disconnected);
+        writer.optional("\"deactivated\":", &self.deactivated);
+        writer.optional("\"draining\":", &self.draining);
         writer.close();
     }
 }
@@ -14149,7 +14150,8 @@ impl ReadJson for crate::ext::v1::agent_directory::Agent {
             "release" => reader.optional(&mut self.release),
             "features" => reader.list(&mut self.features),
             "feature_source" => reader.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>(&mut self.feature_source),
-            "disconnected" => reader.optional(&mut self.disconnected),
+            "deactivated" => reader.optional(&mut self.deactivated),
+            "draining" => reader.optional(&mut self.draining),
             _ => reader.skip(),
         })?;
         if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }

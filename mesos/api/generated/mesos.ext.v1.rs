@@ -127,9 +127,12 @@ pub mod agent_directory {
         >,
         #[prost(enumeration = "agent::FeatureSource", optional, tag = "7")]
         pub feature_source: ::core::option::Option<i32>,
-        /// Whether a registered agent has lost its connection. The list of agents does not show that for a deactivated one.
+        /// Whether an operator has deactivated or drained the agent. It stays so while it is not registered.
         #[prost(bool, optional, tag = "8")]
-        pub disconnected: ::core::option::Option<bool>,
+        pub deactivated: ::core::option::Option<bool>,
+        /// Whether a drain kills its tasks, or has done so.
+        #[prost(bool, optional, tag = "9")]
+        pub draining: ::core::option::Option<bool>,
     }
     /// Nested message and enum types in `Agent`.
     pub mod agent {

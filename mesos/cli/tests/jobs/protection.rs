@@ -50,6 +50,22 @@ fn drain_waits_until_a_moved_instance_is_healthy() {
 }
 
 #[test]
+fn drain_without_a_migration_ends_the_wait_for_a_job_without_stop_first() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE]);
+    shell.output("job apply web.toml");
+    let agent = running(&shell, "web", "agent_id").remove(0);
+    shell.fails(
+        &format!("maintenance drain {agent} --migrate --migrate-timeout 1secs"),
+        "moving 1 of its tasks",
+    );
+    shell.output(&format!("maintenance drain {agent} --wait"));
+    shell.output(&format!("maintenance drain {agent} --migrate --wait"));
+    assert!(running(&shell, "web", "task_id").is_empty());
+}
+
+#[test]
 fn task_that_must_stop_first_stays_on_a_disconnected_agent() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let shell = Shell::of(&cluster);

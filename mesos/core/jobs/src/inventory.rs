@@ -72,10 +72,6 @@ pub(crate) struct KnownAgent {
     pub(crate) is_active: bool,
     /// Whether the master cannot pass on a request to kill a task.
     pub(crate) is_disconnected: bool,
-    /// Whether it has lost its connection, even if it is deactivated.
-    is_silent: bool,
-    /// Whether a drain kills its tasks, or has done so.
-    pub(crate) is_draining: bool,
     pub(crate) attributes: Attributes,
 }
 
@@ -108,6 +104,8 @@ pub(crate) struct Inventory {
     agents: BTreeMap<String, KnownAgent>,
     volumes: BTreeSet<KnownVolume>,
     absent_agents: BTreeMap<String, AbsentAgent>,
+    /// The agents that are deactivated but not drained, whether or not they are registered.
+    awaiting_drain: BTreeSet<String>,
     /// The features of the registered agents, as far as the master knows them. `None` if it does not list features.
     features: Option<BTreeMap<String, Option<BTreeSet<Feature>>>>,
     pub(crate) quotas: Quotas,
@@ -197,6 +195,7 @@ impl Inventory {
             self.add_agent(agent);
         }
         self.absent_agents.clear();
+        self.awaiting_drain.clear();
         self.features = None;
         self.quotas = Quotas::default();
         self.may_lack_agents = false;
@@ -218,10 +217,10 @@ impl Inventory {
         let features = self.features.insert(BTreeMap::new());
         for agent in directory.agents {
             let id = agent.agent_id.value.clone();
+            if agent.deactivated() && !agent.draining() {
+                self.awaiting_drain.insert(id.clone());
+            }
             if agent.state() == State::Registered {
-                if let Some(known) = self.agents.get_mut(&id) {
-                    known.is_silent |= agent.disconnected();
-                }
                 // It may return with another release.
                 let is_down = self.agents.get(&id).is_some_and(|known| known.is_disconnected);
                 let is_known = agent.feature_source() != FeatureSource::None && !is_down;
@@ -290,8 +289,6 @@ impl Inventory {
             address: ip_of_pid(agent.pid()).unwrap_or(&info.hostname).to_owned(),
             is_active: agent.active && !agent.deactivated(),
             is_disconnected: !agent.active && !agent.deactivated(),
-            is_silent: !agent.active && !agent.deactivated(),
-            is_draining: agent.drain_info.is_some(),
             attributes: Attributes::new(&info.hostname, info.domain.as_ref(), &info.attributes),
         };
         self.agents.insert(id, known);
@@ -410,8 +407,8 @@ impl Inventory {
 
     /// Returns whether an agent may have status updates that it cannot send at the moment.
     pub(crate) fn may_withhold_updates(&self, id: &str) -> bool {
-        let is_silent = self.agent(id).map_or_else(|| self.is_expected_back(id), |agent| agent.is_silent);
-        is_silent && !self.is_unsupported()
+        // A master without a directory does not tell a disconnected agent from a deactivated one.
+        self.is_expected_back(id) && self.features.is_some() && !self.is_unsupported()
     }
 
     /// Returns whether an agent is disconnected, and the master has not given it up yet.
@@ -422,13 +419,9 @@ impl Inventory {
         }
     }
 
-    /// Returns whether a migration may still be emptying an agent: it is neither reactivated, drained nor given up.
+    /// Returns whether a migration may still be emptying an agent, because it is neither reactivated nor drained.
     pub(crate) fn may_await_drain(&self, id: &str) -> bool {
-        let is_waiting = match self.agent(id) {
-            Some(agent) => !agent.is_active && !agent.is_draining,
-            None => self.is_expected_back(id),
-        };
-        is_waiting && !self.is_unsupported()
+        self.awaiting_drain.contains(id) && !self.is_unsupported()
     }
 
     /// Returns an agent's hostname, or its ID if it is not registered.

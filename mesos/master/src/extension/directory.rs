@@ -58,6 +58,12 @@ fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {
             directory.agents.push(absent);
         }
     }
+    for agent in &mut directory.agents {
+        if let Some(deactivation) = snapshot.deactivated_agents.get(&agent.agent_id) {
+            agent.deactivated = Some(true);
+            agent.draining = deactivation.drain.map(|_| true);
+        }
+    }
     directory
 }
 
@@ -71,7 +77,6 @@ fn entry(id: &AgentId, state: State) -> Agent {
 fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred) -> Agent {
     let mut entry = entry(&agent.id, State::Registered);
     entry.hostname = Some(agent.info.hostname.clone());
-    entry.disconnected = (!agent.is_connected()).then_some(true);
     if let Some(announcement) = &agent.announcement {
         entry.release.clone_from(&announcement.release);
         entry.features.clone_from(&announcement.features);

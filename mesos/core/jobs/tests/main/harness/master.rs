@@ -19,8 +19,8 @@ use mesos_api::v1::offer::operation::LaunchGroup;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{
-    AgentInfo, Attribute, DrainInfo, Filters, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState,
-    TaskStatus, resource, value,
+    AgentInfo, Attribute, Filters, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus,
+    resource, value,
 };
 use mesos_jobs::{ClusterView, Event, InventoryError, Scope};
 use mesos_resources::Resources;
@@ -42,8 +42,6 @@ pub(crate) enum Condition {
     Deactivated,
     /// It runs its tasks, and has lost its connection a moment ago.
     Disconnected,
-    /// It has lost its connection, which the list of agents does not show.
-    DeactivatedAndDisconnected,
     /// Launches fail.
     DiskFull,
     /// Its authorizer denies launches.
@@ -57,16 +55,8 @@ pub(crate) enum Condition {
 }
 
 impl Condition {
-    fn is_deactivated(self) -> bool {
-        matches!(self, Self::Deactivated | Self::DeactivatedAndDisconnected)
-    }
-
-    fn is_disconnected(self) -> bool {
-        matches!(self, Self::Disconnected | Self::DeactivatedAndDisconnected)
-    }
-
     pub(crate) fn is_registered(self) -> bool {
-        !matches!(self, Self::Unreachable | Self::Absent | Self::Unknown)
+        matches!(self, Self::Normal | Self::Deactivated | Self::Disconnected | Self::DiskFull | Self::Denying)
     }
 }
 
@@ -127,6 +117,8 @@ pub(crate) struct Model {
     statuses: BTreeMap<String, Vec<TaskStatus>>,
     /// The final state and the time of every task that has ended.
     pub(crate) ends: BTreeMap<String, (TaskState, Time)>,
+    /// The agents that stay deactivated while they are away.
+    deactivated: BTreeSet<String>,
     /// The agents whose drain has begun, until they are reactivated.
     drained: BTreeSet<String>,
     /// Whether it is older than release 0.1.3.
@@ -207,7 +199,10 @@ impl Model {
     pub(crate) fn set_condition(&mut self, agent: &str, condition: Condition) {
         let before = self.conditions.insert(agent.to_owned(), condition).unwrap_or_default();
         if condition == Condition::Normal {
+            self.deactivated.remove(agent);
             self.drained.remove(agent);
+        } else if condition == Condition::Deactivated {
+            self.deactivated.insert(agent.to_owned());
         }
         self.filters.retain(|(filtered, _), _| filtered != agent);
         self.without_offers = None;
@@ -595,7 +590,8 @@ impl Model {
                 Condition::Unreachable => State::Unreachable,
                 _ => State::Registered,
             });
-            agent.disconnected = self.condition(name).is_disconnected().then_some(true);
+            agent.deactivated = self.deactivated.contains(name).then_some(true);
+            agent.draining = self.drained.contains(name).then_some(true);
             let features = Feature::ALL.into_iter().filter(|it| self.missing_features.get(name) != Some(it));
             agent.features = features.map(|feature| feature.name().to_owned()).collect();
             agent.set_feature_source(FeatureSource::Announced);
@@ -629,9 +625,9 @@ impl Model {
                 Condition::Unreachable | Condition::Unknown => {}
                 condition => agents.agents.push(get_agents::Agent {
                     agent_info: info,
-                    active: !condition.is_deactivated() && !condition.is_disconnected(),
-                    deactivated: (condition.is_deactivated() && !self.lacks_directory).then_some(true),
-                    drain_info: self.drained.contains(name).then(DrainInfo::default),
+                    active: !matches!(condition, Condition::Deactivated | Condition::Disconnected),
+                    deactivated: (condition == Condition::Deactivated && !self.lacks_directory)
+                        .then_some(true),
                     total_resources: total.to_protos(),
                     ..Default::default()
                 }),

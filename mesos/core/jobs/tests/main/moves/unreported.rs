@@ -13,12 +13,12 @@ fn replaced_while_disconnected(is_migration: bool) -> (Harness, String) {
     let task = harness.tasks().remove(0);
     harness.cluster.set_lapsing(&task, true);
     harness.run(60);
-    let (condition, change) = if is_migration {
-        (Condition::DeactivatedAndDisconnected, Change::Migrate { agents: vec!["a".to_owned()] })
+    let change = if is_migration {
+        Change::Migrate { agents: vec!["a".to_owned()] }
     } else {
-        (Condition::Disconnected, Change::Restart { pull: false })
+        Change::Restart { pull: false }
     };
-    harness.set("a", condition).prepare_change(&change).run(1);
+    harness.set("a", Condition::Disconnected).prepare_change(&change).run(1);
     harness.change(change).run(60);
     assert_eq!(harness.tasks(), [task.as_str()], "migration: {is_migration}");
     harness.set("a", Condition::Deactivated).run(8);
@@ -42,4 +42,16 @@ fn task_is_stopped_if_it_is_still_broken_after_its_agent_has_returned() {
         harness.run(20);
         assert_eq!(remaining(&harness), (0, 0), "migration: {is_migration}");
     }
+}
+
+#[test]
+fn migration_stops_a_broken_task_if_an_older_master_does_not_show_the_deactivation() {
+    let mut harness = started_with(SERVICE, 60);
+    harness.cluster.lacks_directory = true;
+    harness.cluster.set_outage("job", true);
+    harness.run(60);
+    let change = Change::Migrate { agents: vec!["a".to_owned()] };
+    harness.set("a", Condition::Deactivated).prepare_change(&change).run(1);
+    harness.change(change).run(3);
+    assert_eq!(remaining(&harness), (0, 0));
 }

@@ -69,15 +69,23 @@ fn drain_without_a_migration_ends_the_wait() {
 }
 
 #[test]
-fn reactivation_or_loss_of_the_agent_ends_the_wait() {
-    for condition in [Condition::Normal, Condition::Unreachable] {
-        let mut harness = stuck();
-        crash_on_a(&mut harness).run(10);
-        assert_eq!(remaining(&harness), (0, 1));
-        harness.set("a", condition).run(3);
-        assert_eq!(remaining(&harness), (0, 0), "{condition:?}");
-        assert_eq!(harness.summary().healthy, 0);
-    }
+fn reactivation_ends_the_wait() {
+    let mut harness = stuck();
+    crash_on_a(&mut harness).run(10);
+    assert_eq!(remaining(&harness), (0, 1));
+    harness.set("a", Condition::Normal).run(3);
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (0, 0)));
+}
+
+#[test]
+fn wait_outlasts_the_loss_of_the_agent_until_it_is_drained() {
+    let mut harness = stuck();
+    harness.set("a", Condition::Unreachable).run(600);
+    assert_eq!(remaining(&harness), (0, 1));
+    harness.cluster.destroy_tasks("a");
+    harness.cluster.begin_drain("a");
+    harness.run(3);
+    assert_eq!((harness.summary().healthy, remaining(&harness)), (0, (0, 0)));
 }
 
 #[test]
