@@ -117,6 +117,9 @@ pub(crate) struct Task {
     /// When it last stopped being healthy.
     #[serde(skip)]
     pub(crate) lapsed_at: Option<Time>,
+    /// When its agent was last found disconnected, if it was not healthy then.
+    #[serde(skip)]
+    pub(crate) unreported_at: Option<Time>,
     /// When the master was asked for its state, if there is no response yet.
     #[serde(skip)]
     pub(crate) unconfirmed_since: Option<Time>,
@@ -214,10 +217,17 @@ impl Task {
         matches!(self.phase, Phase::Draining | Phase::Killing)
     }
 
+    /// Returns whether it is healthy, or was a moment ago.
+    pub(crate) fn is_known_to_work(&self, settling_time: Duration, now: Time) -> bool {
+        let has_just_lapsed = self.lapsed_at.is_some_and(|time| now < time + settling_time);
+        !self.is_stopping() && (self.is_healthy() || has_just_lapsed)
+    }
+
     /// Returns whether it is healthy, or may be so again in a moment, as during the election of a leader.
     pub(crate) fn works(&self, settling_time: Duration, now: Time) -> bool {
-        let has_just_lapsed = self.lapsed_at.is_some_and(|time| now < time + settling_time);
-        !self.is_stopping() && (self.is_healthy() || has_just_lapsed || self.unconfirmed_since.is_some())
+        let was_just_unreported = self.unreported_at.is_some_and(|time| now < time + settling_time);
+        let is_unknown = was_just_unreported || self.unconfirmed_since.is_some();
+        self.is_known_to_work(settling_time, now) || is_unknown && !self.is_stopping()
     }
 
     /// Returns whether it should get clients.

@@ -301,8 +301,10 @@ impl Pass {
             if task.is_healthy() {
                 step.wake_at(task.since + self.spec.update.healthy_for.0);
                 step.wake_at(task.since + self.observation);
-            } else if let Some(lapsed_at) = task.lapsed_at {
-                step.wake_at(lapsed_at + self.spec.settling_time());
+            } else {
+                for since in task.lapsed_at.into_iter().chain(task.unreported_at) {
+                    step.wake_at(since + self.spec.settling_time());
+                }
             }
         }
         if let Some(since) = instance.pending_since() {

@@ -25,14 +25,14 @@ impl Job {
             && self.tasks().any(|task| task.may_become_healthy() && !task.is_evicted)
     }
 
-    /// Treats each such task as if it had been healthy a moment ago. A system job replaces no task on such an agent.
+    /// Gives each such task the time of a lapse to recover. A system job replaces no task on such an agent.
     pub(super) fn spare_unreported_tasks(&mut self, inventory: &Inventory, step: &mut Step) {
         if self.spec().kind != Kind::Service {
             return;
         }
         for task in self.instances.values_mut().flat_map(|instance| instance.tasks_mut()) {
             if task.may_become_healthy() && inventory.may_withhold_updates(&task.agent) {
-                task.lapsed_at = Some(step.now);
+                task.unreported_at = Some(step.now);
                 inventory.poll(POLL_INTERVAL, step);
             }
         }

@@ -45,6 +45,54 @@ fn service_that_is_down_is_repaired_at_once() {
     assert_eq!(harness.commands(), "new new new");
 }
 
+/// Returns a service whose tasks have just become unready.
+fn lapsing() -> Harness {
+    let mut harness = started(&format!("{RING}; readiness.command = 'a'; command = 'old'"));
+    harness.cluster.set_outage("job", true);
+    harness.run(1);
+    harness
+}
+
+fn apply_fix(harness: &mut Harness, seconds: u64) -> usize {
+    harness.apply(&format!("{RING}; readiness.command = 'a'; command = 'new'")).run(seconds);
+    harness.commands().matches("new").count()
+}
+
+#[test]
+fn service_is_repaired_at_once_when_its_lapse_has_become_an_outage() {
+    for has_new_leader in [false, true] {
+        let mut harness = lapsing();
+        assert_eq!(apply_fix(&mut harness, 5), 0);
+        if has_new_leader {
+            harness.fail_over(1);
+        }
+        harness.run(25);
+        assert_eq!(harness.commands(), "new new new", "new leader: {has_new_leader}");
+    }
+}
+
+#[test]
+fn service_that_has_recovered_from_a_lapse_is_not_repaired_in_a_later_outage() {
+    let mut harness = lapsing();
+    let last = harness.tasks().remove(2);
+    assert_eq!(apply_fix(&mut harness, 5), 0);
+    harness.cluster.set_lapsing(&last, false);
+    harness.run(1);
+    harness.cluster.set_lapsing(&last, true);
+    harness.run(40);
+    assert_eq!(harness.commands().matches("new").count(), 1);
+}
+
+#[test]
+fn task_on_an_agent_that_is_away_does_not_hold_up_a_repair() {
+    for condition in [Condition::Disconnected, Condition::Absent] {
+        let mut harness = lapsing();
+        let agent = harness.placement().split(' ').next_back().unwrap().to_owned();
+        harness.set(&agent, condition).fail_over(1).run(30);
+        assert!(apply_fix(&mut harness, 5) >= 2, "{condition:?}: {}", harness.commands());
+    }
+}
+
 #[test]
 fn instance_that_stops_first_never_runs_twice() {
     let lines = "update.stop_first = true; ports.http = 0";
