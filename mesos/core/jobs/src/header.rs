@@ -69,9 +69,6 @@ pub(crate) struct Header {
     /// Whether no task of the service worked when the rollout began.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) was_down: bool,
-    /// Whether no task has been healthy since then, although some may still recover from a lapse.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) may_be_down: bool,
     /// What the new tasks of a system job have shown during the rollout.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) evidence: Evidence,

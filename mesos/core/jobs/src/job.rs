@@ -31,6 +31,8 @@ pub(crate) struct Job {
     pub(crate) rollout_began: Time,
     /// How long the tasks must stay healthy if the service was degraded when the rollout began.
     pub(crate) repair: Option<Duration>,
+    /// Whether the turns of an update have restarted since the job last advanced.
+    pub(crate) has_new_turns: bool,
     /// Whether the latest applied file may drop volumes that inherited tasks have.
     pub(crate) volumes: Volumes,
     /// Since when jobs of a lower rank have left it the offers of each agent.

@@ -60,7 +60,7 @@ impl Job {
             self.confirm_edits(step);
         }
         self.spare_unreported_tasks(inventory, step);
-        self.decide_whether_down(step.now);
+        self.detect_hidden_outage(inventory, step.now);
         let mut passes = Passes::new(self, inventory, step);
         if passes.current.is_paused {
             inventory.poll(drain_lock::POLL_INTERVAL, step);

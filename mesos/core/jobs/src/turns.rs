@@ -124,27 +124,13 @@ impl Job {
 
     /// Prepares the turns for another version. Only an instance without a healthy task keeps its turn.
     pub(crate) fn restart_turns(&mut self, now: Time) {
-        self.header.edit().was_down = false;
-        self.header.edit().may_be_down = !self.header.history.is_empty();
-        self.decide_whether_down(now);
+        // A task whose state is unknown is not stopped, but must not keep the others from regaining their quorum.
+        let settling_time = self.spec().settling_time();
+        let is_down = !self.tasks().any(|task| task.is_known_to_work(settling_time, now));
+        self.header.edit().was_down = is_down && !self.header.history.is_empty();
+        self.has_new_turns = true;
         for instance in self.instances.values_mut().filter(|instance| instance.is_healthy()) {
             instance.end_turn();
-        }
-    }
-
-    /// Settles whether the service was down when its rollout began: a task recovers, or the last lapse becomes too long.
-    ///
-    /// A task whose state is unknown is not stopped, but must not keep the others from regaining their quorum.
-    pub(crate) fn decide_whether_down(&mut self, now: Time) {
-        if !self.header.may_be_down {
-            return;
-        }
-        let settling_time = self.spec().settling_time();
-        let is_up = self.tasks().any(|task| task.is_healthy());
-        let is_down = !self.tasks().any(|task| task.is_known_to_work(settling_time, now));
-        if is_up || is_down {
-            self.header.edit().was_down = is_down;
-            self.header.edit().may_be_down = false;
         }
     }
 }

@@ -59,28 +59,23 @@ fn apply_fix(harness: &mut Harness, seconds: u64) -> usize {
 }
 
 #[test]
-fn service_is_repaired_at_once_when_its_lapse_has_become_an_outage() {
-    for has_new_leader in [false, true] {
-        let mut harness = lapsing();
-        assert_eq!(apply_fix(&mut harness, 5), 0);
-        if has_new_leader {
-            harness.fail_over(1);
-        }
-        harness.run(25);
-        assert_eq!(harness.commands(), "new new new", "new leader: {has_new_leader}");
-    }
+fn update_that_begins_during_a_lapse_takes_turns_until_the_job_is_restarted() {
+    let mut harness = lapsing();
+    assert_eq!(apply_fix(&mut harness, 40), 1);
+    harness.change(Change::Restart { pull: false }).run(5);
+    assert_eq!(harness.commands(), "new new new");
 }
 
 #[test]
-fn service_that_has_recovered_from_a_lapse_is_not_repaired_in_a_later_outage() {
-    let mut harness = lapsing();
-    let last = harness.tasks().remove(2);
-    assert_eq!(apply_fix(&mut harness, 5), 0);
-    harness.cluster.set_lapsing(&last, false);
-    harness.run(1);
-    harness.cluster.set_lapsing(&last, true);
-    harness.run(40);
-    assert_eq!(harness.commands().matches("new").count(), 1);
+fn service_is_down_if_its_only_healthy_task_is_on_a_disconnected_agent() {
+    for (condition, replaced) in [(Condition::Disconnected, 2), (Condition::Normal, 1)] {
+        let mut harness = lapsing();
+        let healthy = harness.cluster.tasks_on("c").remove(0);
+        harness.cluster.set_lapsing(&healthy, false);
+        harness.run(30);
+        harness.set("c", condition).prepare_change(&Change::Restart { pull: false }).run(1);
+        assert_eq!(apply_fix(&mut harness, 5), replaced, "{condition:?}");
+    }
 }
 
 #[test]

@@ -55,3 +55,17 @@ fn migration_stops_a_broken_task_if_an_older_master_does_not_show_the_deactivati
     harness.change(change).run(3);
     assert_eq!(remaining(&harness), (0, 0));
 }
+
+#[test]
+fn task_stays_if_its_agent_disconnects_during_its_lapse() {
+    let mut harness = started_with(SERVICE, 60);
+    let task = harness.tasks().remove(0);
+    harness.cluster.set_lapsing(&task, true);
+    harness.set("b", Condition::Normal).run(1);
+    harness.change(Change::Restart { pull: false }).run(3);
+    let successor = harness.tasks().remove(1);
+    harness.cluster.set_lapsing(&successor, true);
+    harness.run(3);
+    harness.set("a", Condition::Disconnected).run(60);
+    assert!(harness.tasks().contains(&task));
+}
