@@ -66,6 +66,26 @@ fn drain_without_a_migration_ends_the_wait_for_a_job_without_stop_first() {
 }
 
 #[test]
+fn drain_fails_if_a_reactivation_ends_the_wait_for_a_service_that_is_down() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    let file = shell.scratch.file("may-run", "");
+    let command = format!("command = 'while test -e {file}; do sleep 0.1; done; exit 1'");
+    let health = format!("health = {{ command = 'test -e {file}', interval = '200ms' }}");
+    write(&shell, "web", &[&command, &health, "update.healthy_for = '100ms'"]);
+    shell.output("job apply web.toml");
+    let agent = running(&shell, "web", "agent_id").remove(0);
+    let command = shell.command(&format!("maintenance drain {agent} --migrate"));
+    let mut drain = Daemon::spawn(shell.scratch, "drain", command);
+    until("the move", || drain.log().contains("moving 1 of its tasks").then_some(()));
+    std::fs::remove_file(file).unwrap();
+    until("the wait", || drain.log().contains("moved instances to become healthy").then_some(()));
+    shell.output(&format!("maintenance reactivate {agent}"));
+    assert!(!drain.wait().success(), "{}", drain.log());
+    assert!(drain.log().contains("was reactivated, and job web has 0 of 1"), "{}", drain.log());
+}
+
+#[test]
 fn task_that_must_stop_first_stays_on_a_disconnected_agent() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let shell = Shell::of(&cluster);

@@ -165,11 +165,7 @@ impl Affected {
             let mut remaining = self.request_moves().await?;
             remaining.extend(self.unfinished_moves().await?);
             if remaining.is_empty() {
-                let has_waited = !printed.is_empty();
-                if has_waited {
-                    self.warn_of_unhealthy_services();
-                }
-                return Ok(has_waited);
+                return Ok(!printed.is_empty());
             }
             if began.elapsed() >= limit {
                 bail!("timed out after {}: {}", stout::duration::format(limit), remaining.join("; "));
@@ -184,17 +180,16 @@ impl Affected {
         }
     }
 
-    /// A migration does not wait for the health of an instance that was already broken.
-    fn warn_of_unhealthy_services(&self) {
-        for job in self.jobs.iter().filter(|job| job.spec.kind == Kind::Service && !job.spec.is_stateful()) {
+    /// Describes the movable services that have too few healthy instances.
+    pub(crate) fn shortfalls(&self) -> Vec<String> {
+        let is_movable = |job: &&Status| job.spec.kind == Kind::Service && !job.spec.is_stateful();
+        let describe = |job: &Status| {
             let Summary { name, healthy, count, .. } = &job.summary;
-            if *healthy < *count as usize {
-                let problem = in_parentheses(job.first_problem());
-                note(&plain(&format!(
-                    "warning: job {name} has {healthy} of {count} instances healthy{problem}"
-                )));
-            }
-        }
+            let problem = in_parentheses(job.first_problem());
+            let text = format!("job {name} has {healthy} of {count} instances healthy{problem}");
+            (*healthy < *count as usize).then(|| plain(&text))
+        };
+        self.jobs.iter().filter(is_movable).filter_map(describe).collect()
     }
 
     /// Requests the move of each job, and describes what is left to wait for.

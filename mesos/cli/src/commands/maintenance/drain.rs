@@ -11,7 +11,7 @@ use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, DrainState, DurationInfo};
 
 use super::lock::DrainLock;
-use super::protection::{check_and_lock, check_jobs, move_tasks, preview};
+use super::protection::{check_and_lock, check_jobs, move_tasks, preview, report_shortfalls};
 use super::{absent, nanoseconds};
 use crate::api::Api;
 use crate::args::List;
@@ -92,10 +92,11 @@ async fn prepare(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
     absent::await_reregistration(master, agents, args.migrate_timeout).await?;
     check_jobs(&jobs, args).await?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
-    move_tasks(master, &jobs, args).await.context(
+    let shortfalls = move_tasks(master, &jobs, args).await.context(
         "the agents are deactivated but not drained; repeat the command, omit --migrate to drain them at once, or run \
          'mesos maintenance reactivate'",
     )?;
+    report_shortfalls(master, agents, &shortfalls).await?;
     check_and_lock(master, &jobs, args).await.context("the agents are deactivated but not drained")
 }
 

@@ -12,7 +12,7 @@ use super::absent;
 use super::lock::DrainLock;
 use crate::api::{Api, NotFound};
 use crate::args::maintenance::Drain;
-use crate::commands::agent_name::unregistered;
+use crate::commands::agent_name::{agents, unregistered};
 use crate::commands::job::{JobSearch, job_frameworks};
 use crate::output::{line, note, plain, print, table};
 
@@ -129,9 +129,14 @@ fn check(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> an
 }
 
 /// Moves the tasks off the deactivated agents. It searches again after each wait, during which an agent can return
-/// with more tasks.
-pub(super) async fn move_tasks(master: &Api, jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
+/// with more tasks. Returns a description of each service that is left with too few healthy instances.
+pub(super) async fn move_tasks(
+    master: &Api,
+    jobs: &JobSearch<'_>,
+    args: &Drain,
+) -> anyhow::Result<Vec<String>> {
     let began = Instant::now();
+    let mut shortfalls = Vec::new();
     // More tasks may have been launched until the deactivation.
     let mut found = jobs.with_tasks().await?;
     if found.is_none() {
@@ -151,7 +156,32 @@ pub(super) async fn move_tasks(master: &Api, jobs: &JobSearch<'_>, args: &Drain)
         if !has_waited {
             break;
         }
+        shortfalls.extend(affected.shortfalls());
         found = jobs.with_tasks().await?;
+    }
+    Ok(shortfalls)
+}
+
+/// A migration does not wait for an instance that was already broken, so this only warns. A reactivation also ends the
+/// wait for one that has worked, and the drain must not go on then.
+pub(super) async fn report_shortfalls(
+    master: &Api,
+    drained: &[AgentId],
+    shortfalls: &[String],
+) -> anyhow::Result<()> {
+    if shortfalls.is_empty() {
+        return Ok(());
+    }
+    for agent in agents(master).await?.into_iter().filter(|agent| agent.active) {
+        if let Some(id) = agent.agent_info.id.filter(|id| drained.contains(id)) {
+            bail!(
+                "nothing was drained, because agent '{id}' was reactivated, and {}",
+                shortfalls.join(", and ")
+            );
+        }
+    }
+    for text in shortfalls {
+        note(&format!("warning: {text}"));
     }
     Ok(())
 }
