@@ -46,8 +46,10 @@ impl Instance {
     }
 
     fn has_arrived(&self, agent: &str, departure: Departure, healthy_for: Duration, now: Time) -> bool {
-        let counts =
-            |task: &Task| !task.is_evicted || departure == Departure::WasHealthy && task.agent != agent;
+        let counts = |task: &Task| match departure {
+            Departure::WasHealthy => !task.is_unreported && (!task.is_evicted || task.agent != agent),
+            Departure::StopsFirst => !task.is_evicted,
+        };
         self.tasks.iter().any(|task| counts(task) && task.has_served_for(healthy_for, now))
     }
 
@@ -119,9 +121,7 @@ impl Job {
         }
         // A migration repeats its request, so this also covers a task that recovers later.
         let is_awaited = task.makes_room || instance.counts_as_healthy(task, healthy_for, now);
-        let is_covered =
-            instance.tasks.iter().any(|it| it.agent != task.agent && it.has_served_for(healthy_for, now));
-        (is_awaited && !is_covered).then_some(Departure::WasHealthy)
+        is_awaited.then_some(Departure::WasHealthy)
     }
 
     fn may_have_worked(&self, instance: &Instance, now: Time) -> bool {

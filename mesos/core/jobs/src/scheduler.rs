@@ -471,13 +471,15 @@ impl Scheduler {
     pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
         let job = self.state.jobs.get(name);
         let has_canaries = job.is_some_and(|job| job.header.canaries.is_some());
-        let may_stop_broken_task = job.is_some_and(Job::has_task_to_judge);
-        let is_needed = match change {
-            Change::Apply { .. } | Change::Restart { .. } | Change::Promote {} | Change::Migrate { .. }
-                if may_stop_broken_task =>
-            {
-                true
+        let has_task_to_judge = job.is_some_and(|job| match change {
+            Change::Migrate { agents } => job.has_task_to_judge(|task| agents.contains(&task.agent)),
+            Change::Apply { .. } | Change::Restart { .. } | Change::Promote {} => {
+                job.has_task_to_judge(|_| true)
             }
+            _ => false,
+        });
+        let is_needed = match change {
+            _ if has_task_to_judge => true,
             Change::Apply { .. } | Change::Scale { .. } if has_canaries => true,
             Change::Apply { spec, .. } => {
                 job.is_some_and(|job| job.header.is_purged || !spec.required_features().is_empty())

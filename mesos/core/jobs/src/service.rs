@@ -59,8 +59,8 @@ impl Job {
             self.replace_tasks_with_outdated_files(step);
             self.confirm_edits(step);
         }
-        self.spare_unreported_tasks(inventory, step);
-        self.detect_hidden_outage(inventory, step.now);
+        self.mark_unreported_tasks(inventory, step);
+        self.repair_hidden_outage(inventory, step.now);
         let mut passes = Passes::new(self, inventory, step);
         if passes.current.is_paused {
             inventory.poll(drain_lock::POLL_INTERVAL, step);

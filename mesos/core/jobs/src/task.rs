@@ -117,6 +117,9 @@ pub(crate) struct Task {
     /// When it last stopped being healthy.
     #[serde(skip)]
     pub(crate) lapsed_at: Option<Time>,
+    /// Whether its agent is disconnected. It is set only while it is not healthy, or its instance replaces a task.
+    #[serde(skip)]
+    pub(crate) is_unreported: bool,
     /// When its agent was last found disconnected, if it was not healthy then.
     #[serde(skip)]
     pub(crate) unreported_at: Option<Time>,

@@ -241,6 +241,8 @@ impl Pass {
             Stage::Broken if !instance.has_running_task() && !may_take_slot => Decision::Start,
             Stage::Broken | Stage::Queued if has_free_slot => Decision::BeginTurn,
             Stage::Broken if self.was_down => Decision::Repair,
+            // Its task stays, and the successor starts on another agent.
+            Stage::Queued if self.was_down && instance.is_broken_unless_recovered() => Decision::Repair,
             // A drain must not wait for a slot to remove a broken task. The instance restarts as after a crash.
             Stage::Broken if instance.running_tasks().all(|task| task.is_evicted) => Decision::Start,
             Stage::Broken | Stage::Queued => Decision::Keep,
@@ -253,7 +255,10 @@ impl Pass {
             if instance.tasks.iter().any(|task| self.is_current(task) || self.works(task)) {
                 instance.stop(|task| is_outdated(task) && !self.works(task), StopReason::Outdated, step);
             }
-            instance.stop_duplicates(is_outdated, step);
+            // The task that would be kept may have died with its agent.
+            if !instance.running_tasks().any(|task| is_outdated(task) && task.is_unreported) {
+                instance.stop_duplicates(is_outdated, step);
+            }
             instance.stop_duplicates(|task| self.is_current(task), step);
         }
         match decision {

@@ -1,12 +1,13 @@
 //! The health of a task can change while its agent is disconnected.
 //!
 //! An update or a migration must not stop it as broken before the agent has had time to report, because the master would
-//! deliver the kill at the agent's return. Nor does its last report prove that the service is up.
+//! deliver the kill at the agent's return. Nor can it take the place of another task, or prove that the service is up.
 
 use std::time::Duration;
 
 use stout::Time;
 
+use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::spec::Kind;
@@ -22,50 +23,77 @@ impl Task {
     }
 }
 
-impl Job {
-    /// Returns whether a change could stop a task as broken, and so needs to know whether its agent is connected.
-    pub(crate) fn has_task_to_judge(&self) -> bool {
-        self.spec().kind == Kind::Service
-            && self.tasks().any(|task| task.may_become_healthy() && !task.is_evicted)
+impl Instance {
+    fn has_several_tasks(&self) -> bool {
+        self.running_tasks().nth(1).is_some()
     }
 
-    /// Gives each such task the time of a lapse to recover. A system job replaces no task on such an agent.
-    pub(super) fn spare_unreported_tasks(&mut self, inventory: &Inventory, step: &mut Step) {
+    /// Returns whether its tasks were not healthy when their agents disconnected.
+    pub(super) fn is_broken_unless_recovered(&self) -> bool {
+        self.running_tasks().all(|task| task.is_unreported && !task.is_healthy())
+    }
+}
+
+impl Job {
+    /// Returns whether a change could stop one of the selected tasks without a successor, as broken or as a duplicate. It
+    /// then needs to know which agents are connected.
+    pub(crate) fn has_task_to_judge(&self, is_selected: impl Fn(&Task) -> bool) -> bool {
+        let is_at_stake = |instance: &Instance| {
+            let mut selected = instance.running_tasks().filter(|task| is_selected(task) && !task.is_evicted);
+            selected.any(|task| !task.is_healthy() || instance.has_several_tasks())
+        };
+        self.spec().kind == Kind::Service && self.instances.values().any(is_at_stake)
+    }
+
+    /// Marks the tasks whose agents are disconnected, as far as a decision depends on them. One that is not healthy gets
+    /// the time of a lapse to recover. A system job replaces no task on such an agent.
+    pub(super) fn mark_unreported_tasks(&mut self, inventory: &Inventory, step: &mut Step) {
         if self.spec().kind != Kind::Service {
             return;
         }
         let revision = self.header.current.revision;
         let settling_time = self.spec().settling_time();
-        let tasks = self.instances.values_mut().flat_map(|instance| instance.tasks_mut());
-        for task in tasks.filter(|task| task.may_become_healthy()) {
-            let is_unreported = inventory.may_withhold_updates(&task.agent);
-            if is_unreported {
-                task.unreported_at = Some(step.now);
-            }
-            // Its agent can also disconnect before its time to recover has ended.
-            let is_at_stake = !task.is_current(revision) && task.works(settling_time, step.now);
-            if is_unreported || is_at_stake {
-                inventory.poll(POLL_INTERVAL, step);
+        for instance in self.instances.values_mut() {
+            let is_replacing = instance.has_several_tasks() || !instance.departures.is_empty();
+            for task in instance.tasks_mut() {
+                let is_relevant = task.may_become_healthy() || is_replacing && !task.is_stopping();
+                task.is_unreported = is_relevant && inventory.may_withhold_updates(&task.agent);
+                if task.is_unreported && !task.is_healthy() {
+                    task.unreported_at = Some(step.now);
+                }
+                // Its agent can also disconnect before its time to recover has ended.
+                let is_recovering = task.may_become_healthy()
+                    && !task.is_current(revision)
+                    && task.works(settling_time, step.now);
+                if task.is_unreported || is_recovering {
+                    inventory.poll(POLL_INTERVAL, step);
+                }
             }
         }
     }
 
-    /// Counts a service as down when its rollout begins if it has tasks on connected agents, and all of them are broken.
-    pub(super) fn detect_hidden_outage(&mut self, inventory: &Inventory, now: Time) {
-        if !std::mem::take(&mut self.has_new_turns)
-            || self.spec().kind != Kind::Service
-            || self.header.history.is_empty()
-        {
+    /// Replaces all broken instances at once if a rollout begins while only disconnected agents have working tasks.
+    ///
+    /// The others keep their turns and their fallback, because their agents may return in a moment.
+    pub(super) fn repair_hidden_outage(&mut self, inventory: &Inventory, now: Time) {
+        let is_due = std::mem::take(&mut self.has_new_turns) && self.spec().kind == Kind::Service;
+        if !is_due || self.header.was_down {
             return;
         }
         let settling_time = self.spec().settling_time();
-        let visible = || {
-            self.tasks().filter(|task| !task.is_stopping() && !inventory.may_withhold_updates(&task.agent))
+        let revision = self.header.current.revision;
+        let is_up = |task: &Task| {
+            task.is_known_to_work(settling_time, now) && !inventory.may_withhold_updates(&task.agent)
         };
-        let is_down =
-            visible().next().is_some() && !visible().any(|task| task.is_known_to_work(settling_time, now));
-        if is_down && !self.header.was_down {
-            self.header.edit().was_down = true;
+        if self.header.history.is_empty() || self.tasks().any(is_up) {
+            return;
+        }
+        let is_broken = |it: &Instance| {
+            !it.tasks.iter().any(|task| task.is_current(revision) || task.works(settling_time, now))
+        };
+        let broken: Vec<_> = self.updated().filter(|(_, it)| is_broken(it)).map(|(key, _)| key).collect();
+        for key in broken {
+            self.instances.get_or_add(key).begin_turn();
         }
     }
 }

@@ -59,11 +59,41 @@ fn apply_fix(harness: &mut Harness, seconds: u64) -> usize {
 }
 
 #[test]
-fn update_that_begins_during_a_lapse_takes_turns_until_the_job_is_restarted() {
+fn update_that_begins_during_a_lapse_takes_turns_until_parallel_is_raised() {
     let mut harness = lapsing();
     assert_eq!(apply_fix(&mut harness, 40), 1);
-    harness.change(Change::Restart { pull: false }).run(5);
+    let ring = RING.replace("parallel = 1", "parallel = 3");
+    harness.apply(&format!("{ring}; readiness.command = 'a'; command = 'new'")).run(5);
     assert_eq!(harness.commands(), "new new new");
+}
+
+#[test]
+fn healthy_task_keeps_its_fallback_if_its_agent_was_away_when_the_update_began() {
+    let mut harness = lapsing();
+    let healthy = harness.cluster.tasks_on("c").remove(0);
+    harness.cluster.set_lapsing(&healthy, false);
+    harness.run(30);
+    harness.set("c", Condition::Disconnected).prepare_change(&Change::Restart { pull: false }).run(1);
+    apply_fix(&mut harness, 2);
+    harness.set("c", Condition::Normal).run(5);
+    harness.end_task(&healthy, TaskState::TaskFailed).run(10);
+    assert_eq!(harness.commands(), "new new old");
+}
+
+#[test]
+fn repair_starts_the_successors_of_broken_tasks_on_disconnected_agents() {
+    let service = "count = 3; update.parallel = 1; readiness.command = 'a'";
+    let mut harness = started(&format!("{service}; command = 'old'"));
+    assert_eq!(harness.placement(), "a b c");
+    harness.cluster.set_outage("job", true);
+    harness.run(30);
+    harness.set("a", Condition::Disconnected).set("b", Condition::Disconnected);
+    harness.prepare_change(&Change::Restart { pull: false }).run(1);
+    harness.apply(&format!("{service}; command = 'new'")).run(5);
+    assert_eq!(
+        (harness.commands().matches("new").count(), harness.commands().matches("old").count()),
+        (3, 2)
+    );
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use mesos_jobs::Change;
 
-use super::{remaining, started_with};
+use super::{remaining, remaining_on, started_with};
 use crate::harness::{Condition, Harness};
 
 const SERVICE: &str = "readiness.command = 'a'; command = 'a'";
@@ -68,4 +68,20 @@ fn task_stays_if_its_agent_disconnects_during_its_lapse() {
     harness.run(3);
     harness.set("a", Condition::Disconnected).run(60);
     assert!(harness.tasks().contains(&task));
+}
+
+#[test]
+fn canary_stays_until_its_successor_is_ready_if_the_agent_of_the_old_task_is_disconnected() {
+    let mut harness = Harness::new(&["a", "b", "c"]);
+    harness.cluster.has_executors = true;
+    harness.set("b", Condition::Deactivated).set("c", Condition::Deactivated).apply(SERVICE).run(60);
+    harness.set("a", Condition::Deactivated).set("b", Condition::Normal);
+    harness.apply(&format!("{SERVICE}; update.canaries = 1; env.NEW = 'yes'")).run(60);
+    let canary = harness.cluster.tasks_on("b").remove(0);
+    let change = Change::Migrate { agents: vec!["b".to_owned()] };
+    harness.set("a", Condition::Disconnected).set("b", Condition::Deactivated).prepare_change(&change).run(1);
+    harness.change(change).run(30);
+    assert_eq!((harness.cluster.tasks_on("b"), remaining_on(&harness, "b")), (vec![canary], (1, 1)));
+    harness.set("c", Condition::Normal).run(30);
+    assert_eq!((harness.cluster.tasks_on("c").len(), remaining_on(&harness, "b")), (1, (0, 0)));
 }
