@@ -75,14 +75,18 @@ fn drain_fails_if_a_reactivation_ends_the_wait_for_a_service_that_is_down() {
     write(&shell, "web", &[&command, &health, "update.healthy_for = '100ms'"]);
     shell.output("job apply web.toml");
     let agent = running(&shell, "web", "agent_id").remove(0);
-    let command = shell.command(&format!("maintenance drain {agent} --migrate"));
-    let mut drain = Daemon::spawn(shell.scratch, "drain", command);
+    let line = format!("maintenance drain {agent} --migrate");
+    let mut drain = Daemon::spawn(shell.scratch, "drain", shell.command(&line));
     until("the move", || drain.log().contains("moving 1 of its tasks").then_some(()));
     std::fs::remove_file(file).unwrap();
     until("the wait", || drain.log().contains("moved instances to become healthy").then_some(()));
+    let mut repeated = Daemon::spawn(shell.scratch, "repeated", shell.command(&line));
+    until("its wait", || repeated.log().contains("moved instances to become healthy").then_some(()));
     shell.output(&format!("maintenance reactivate {agent}"));
-    assert!(!drain.wait().success(), "{}", drain.log());
-    assert!(drain.log().contains("was reactivated, and job web has 0 of 1"), "{}", drain.log());
+    for drain in [&mut drain, &mut repeated] {
+        assert!(!drain.wait().success(), "{}", drain.log());
+        assert!(drain.log().contains("was reactivated, and job web has 0 of 1"), "{}", drain.log());
+    }
 }
 
 #[test]

@@ -222,15 +222,21 @@ impl Affected {
     }
 
     /// Describes the services that have left the agents, but are not yet healthy elsewhere.
-    async fn unfinished_moves(&self) -> Result<Vec<String>> {
+    async fn unfinished_moves(&mut self) -> Result<Vec<String>> {
+        let moves: Vec<_> = self.verdicts().await?.into_iter().flat_map(|verdict| verdict.moves).collect();
         let present = self.jobs.iter().filter(|job| self.tasks_left(job) > 0 && !job.spec.is_stateful());
         let present: BTreeSet<_> = present.map(|job| &job.summary.name).collect();
-        let moves = self.verdicts().await?.into_iter().flat_map(|verdict| verdict.moves);
         let describe = |Move { job, instances, problem }| {
             let text = format!("job {job}: waiting for {instances} of its moved instances to become healthy");
             plain(&(text + &in_parentheses(problem)))
         };
-        Ok(moves.filter(|it| !present.contains(&it.job)).map(describe).collect())
+        let names: Vec<_> = moves.iter().map(|it| it.job.clone()).collect();
+        let described = moves.into_iter().filter(|it| !present.contains(&it.job)).map(describe).collect();
+        // The health of these jobs matters after the wait, even if they had no task here when it began.
+        for name in names {
+            self.add_job(&name).await?;
+        }
+        Ok(described)
     }
 
     async fn refresh(&mut self) -> Result<()> {

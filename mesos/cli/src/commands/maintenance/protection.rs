@@ -172,7 +172,7 @@ pub(super) async fn report_shortfalls(
     if shortfalls.is_empty() {
         return Ok(());
     }
-    for agent in agents(master).await?.into_iter().filter(|agent| agent.active) {
+    for agent in agents(master).await?.into_iter().filter(|agent| !agent.deactivated()) {
         if let Some(id) = agent.agent_info.id.filter(|id| drained.contains(id)) {
             bail!(
                 "nothing was drained, because agent '{id}' was reactivated, and {}",
