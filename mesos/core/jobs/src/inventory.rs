@@ -104,6 +104,8 @@ pub(crate) struct Inventory {
     agents: BTreeMap<String, KnownAgent>,
     volumes: BTreeSet<KnownVolume>,
     absent_agents: BTreeMap<String, AbsentAgent>,
+    /// The agents that are disconnected or expected. A master without a directory does not tell them from deactivated ones.
+    out_of_contact: BTreeSet<String>,
     /// The agents that are deactivated but not drained, whether or not they are registered.
     awaiting_drain: BTreeSet<String>,
     /// The features of the registered agents, as far as the master knows them. `None` if it does not list features.
@@ -196,6 +198,7 @@ impl Inventory {
         }
         self.absent_agents.clear();
         self.awaiting_drain.clear();
+        self.out_of_contact.clear();
         self.features = None;
         self.quotas = Quotas::default();
         self.may_lack_agents = false;
@@ -217,13 +220,16 @@ impl Inventory {
         let features = self.features.insert(BTreeMap::new());
         for agent in directory.agents {
             let id = agent.agent_id.value.clone();
+            let is_disconnected = self.agents.get(&id).is_some_and(|known| known.is_disconnected);
+            if is_disconnected || agent.state() == State::Expected {
+                self.out_of_contact.insert(id.clone());
+            }
             if agent.deactivated() && !agent.draining() {
                 self.awaiting_drain.insert(id.clone());
             }
             if agent.state() == State::Registered {
                 // It may return with another release.
-                let is_down = self.agents.get(&id).is_some_and(|known| known.is_disconnected);
-                let is_known = agent.feature_source() != FeatureSource::None && !is_down;
+                let is_known = agent.feature_source() != FeatureSource::None && !is_disconnected;
                 features.insert(id.clone(), is_known.then(|| Feature::parse_all(&agent.features)));
             }
             if !self.agents.contains_key(&id) {
@@ -407,8 +413,7 @@ impl Inventory {
 
     /// Returns whether an agent may have status updates that it cannot send at the moment.
     pub(crate) fn may_withhold_updates(&self, id: &str) -> bool {
-        // A master without a directory does not tell a disconnected agent from a deactivated one.
-        self.is_expected_back(id) && self.features.is_some() && !self.is_unsupported()
+        self.out_of_contact.contains(id) && !self.is_unsupported()
     }
 
     /// Returns whether an agent is disconnected, and the master has not given it up yet.

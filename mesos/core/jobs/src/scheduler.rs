@@ -471,7 +471,9 @@ impl Scheduler {
     pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
         let job = self.state.jobs.get(name);
         let has_canaries = job.is_some_and(|job| job.header.canaries.is_some());
-        let has_task_to_judge = job.is_some_and(|job| match change {
+        let must_know_connections = job.is_some_and(|job| match change {
+            Change::Apply { spec, .. } if spec.count < job.spec().count => true,
+            Change::Scale { count } => *count < job.spec().count,
             Change::Migrate { agents } => job.has_task_to_judge(|task| agents.contains(&task.agent)),
             Change::Apply { .. } | Change::Restart { .. } | Change::Promote {} => {
                 job.has_task_to_judge(|_| true)
@@ -479,7 +481,7 @@ impl Scheduler {
             _ => false,
         });
         let is_needed = match change {
-            _ if has_task_to_judge => true,
+            _ if must_know_connections => true,
             Change::Apply { .. } | Change::Scale { .. } if has_canaries => true,
             Change::Apply { spec, .. } => {
                 job.is_some_and(|job| job.header.is_purged || !spec.required_features().is_empty())

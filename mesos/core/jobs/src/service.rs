@@ -163,8 +163,8 @@ impl Job {
             if stand_ins.len() < uncovered && instance.is_healthy() {
                 instance.stop(|task| !task.is_healthy(), StopReason::Unwanted, step);
                 instance.wait = Wait::Nothing;
-                // An unconfirmed task stays, but may be dead, so it does not replace another stand-in.
-                if pass.is_subscribed && instance.is_serving() {
+                // An unconfirmed or unreported task stays, but may be dead, so it does not replace another stand-in.
+                if pass.is_subscribed && instance.is_seen_serving() {
                     stand_ins.push(*key);
                 }
             } else if pass.is_paused && instance.is_healthy() {

@@ -71,7 +71,8 @@ impl Job {
             return;
         }
         let minimum = self.min_healthy(step.now);
-        let mut serving = self.wanted_instances().filter(|instance| instance.is_serving()).count() as u32;
+        let mut serving =
+            self.wanted_instances().filter(|instance| instance.is_seen_serving()).count() as u32;
         // Only one task starts until the tags are resolved, so a second stop would leave its instance waiting.
         let is_serial = self.header.lacks_digests(&self.header.current);
         let mut has_vacancy =
@@ -80,7 +81,7 @@ impl Job {
             let is_exclusive = self.has_exclusive_task(blocker.key, &blocker.spec);
             let deadline = blocker.pending_since + if is_exclusive { Duration::ZERO } else { SURGE_TIMEOUT };
             step.wake_at(deadline);
-            let loss = u32::from(blocker.task.is_serving());
+            let loss = u32::from(blocker.task.is_serving() && !blocker.task.is_unreported);
             let instance = self.instances.get_or_add(blocker.key);
             if step.now < deadline || serving < minimum + loss || is_serial && has_vacancy {
                 instance.may_stop_since = None;

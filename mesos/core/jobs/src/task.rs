@@ -117,7 +117,7 @@ pub(crate) struct Task {
     /// When it last stopped being healthy.
     #[serde(skip)]
     pub(crate) lapsed_at: Option<Time>,
-    /// Whether its agent is disconnected. It is set only while it is not healthy, or its instance replaces a task.
+    /// Whether it is a service's task that is not stopping, and its agent was disconnected when the agents were last read.
     #[serde(skip)]
     pub(crate) is_unreported: bool,
     /// When its agent was last found disconnected, if it was not healthy then.

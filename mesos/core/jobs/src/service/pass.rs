@@ -161,8 +161,14 @@ impl Pass {
     pub(super) fn has_current_task_that_served(&self, instance: &Instance, time: Duration) -> bool {
         let is_whole =
             |task: &Task| !task.awaits_edit && (self.is_stable || task.failing_sidecars.is_empty());
-        let has_served =
-            |task: &Task| self.is_current(task) && task.has_served_for(time, self.now) && is_whole(task);
+        // It may have died with its agent, so the old task must stay.
+        let is_in_doubt = |task: &Task| task.is_unreported && instance.has_several_tasks();
+        let has_served = |task: &Task| {
+            self.is_current(task)
+                && task.has_served_for(time, self.now)
+                && is_whole(task)
+                && !is_in_doubt(task)
+        };
         self.is_subscribed && instance.tasks.iter().any(has_served)
     }
 
@@ -298,7 +304,8 @@ impl Pass {
     /// Returns whether an instance has a task that makes the tasks of a removed instance unnecessary.
     pub(super) fn is_covered(&self, instance: &Instance) -> bool {
         let healthy_for = self.spec.update.healthy_for.0;
-        self.is_subscribed && instance.tasks.iter().any(|task| task.has_served_for(healthy_for, self.now))
+        let covers = |task: &Task| task.has_served_for(healthy_for, self.now) && !task.is_unreported;
+        self.is_subscribed && instance.tasks.iter().any(covers)
     }
 
     pub(super) fn set_timers(&self, instance: &Instance, step: &mut Step) {

@@ -9,7 +9,7 @@ use stout::Time;
 
 use crate::instance::Instance;
 use crate::inventory::Inventory;
-use crate::job::Job;
+use crate::job::{Job, Standing};
 use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
@@ -24,8 +24,13 @@ impl Task {
 }
 
 impl Instance {
-    fn has_several_tasks(&self) -> bool {
+    pub(super) fn has_several_tasks(&self) -> bool {
         self.running_tasks().nth(1).is_some()
+    }
+
+    /// Returns whether it has a serving task on a connected agent.
+    pub(crate) fn is_seen_serving(&self) -> bool {
+        self.tasks.iter().any(|task| task.is_serving() && !task.is_unreported)
     }
 
     /// Returns whether its tasks were not healthy when their agents disconnected.
@@ -45,30 +50,39 @@ impl Job {
         self.spec().kind == Kind::Service && self.instances.values().any(is_at_stake)
     }
 
-    /// Marks the tasks whose agents are disconnected, as far as a decision depends on them. One that is not healthy gets
-    /// the time of a lapse to recover. A system job replaces no task on such an agent.
+    /// Marks the tasks whose agents are disconnected, and keeps that current while a decision depends on it. One that is
+    /// not healthy gets the time of a lapse to recover. A system job replaces no task on such an agent.
     pub(super) fn mark_unreported_tasks(&mut self, inventory: &Inventory, step: &mut Step) {
         if self.spec().kind != Kind::Service {
             return;
         }
         let revision = self.header.current.revision;
         let settling_time = self.spec().settling_time();
-        for instance in self.instances.values_mut() {
-            let is_replacing = instance.has_several_tasks() || !instance.departures.is_empty();
+        let extent = self.extent();
+        let mut is_at_stake = self.header.rollout.state.is_active();
+        let mut has_unreported_task = false;
+        let mut has_recovering_task = false;
+        for (key, instance) in self.instances.iter_mut() {
+            let is_surplus =
+                extent.standing(*key, instance) == Standing::Surplus && instance.has_running_task();
+            let is_replacing =
+                instance.is_updating || instance.has_several_tasks() || !instance.departures.is_empty();
+            is_at_stake |= is_surplus || is_replacing;
             for task in instance.tasks_mut() {
-                let is_relevant = task.may_become_healthy() || is_replacing && !task.is_stopping();
-                task.is_unreported = is_relevant && inventory.may_withhold_updates(&task.agent);
+                task.is_unreported = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
+                has_unreported_task |= task.is_unreported;
                 if task.is_unreported && !task.is_healthy() {
                     task.unreported_at = Some(step.now);
+                    is_at_stake = true;
                 }
                 // Its agent can also disconnect before its time to recover has ended.
-                let is_recovering = task.may_become_healthy()
+                has_recovering_task |= task.may_become_healthy()
                     && !task.is_current(revision)
                     && task.works(settling_time, step.now);
-                if task.is_unreported || is_recovering {
-                    inventory.poll(POLL_INTERVAL, step);
-                }
             }
+        }
+        if has_recovering_task || has_unreported_task && is_at_stake {
+            inventory.poll(POLL_INTERVAL, step);
         }
     }
 
@@ -89,7 +103,9 @@ impl Job {
             return;
         }
         let is_broken = |it: &Instance| {
-            !it.tasks.iter().any(|task| task.is_current(revision) || task.works(settling_time, now))
+            let works = it.tasks.iter().any(|task| task.works(settling_time, now));
+            let is_current = it.tasks.iter().any(|task| task.is_current(revision));
+            !is_current && (!works || it.is_broken_unless_recovered())
         };
         let broken: Vec<_> = self.updated().filter(|(_, it)| is_broken(it)).map(|(key, _)| key).collect();
         for key in broken {

@@ -83,28 +83,18 @@ fn healthy_task_keeps_its_fallback_if_its_agent_was_away_when_the_update_began()
 #[test]
 fn repair_starts_the_successors_of_broken_tasks_on_disconnected_agents() {
     let service = "count = 3; update.parallel = 1; readiness.command = 'a'";
-    let mut harness = started(&format!("{service}; command = 'old'"));
-    assert_eq!(harness.placement(), "a b c");
-    harness.cluster.set_outage("job", true);
-    harness.run(30);
-    harness.set("a", Condition::Disconnected).set("b", Condition::Disconnected);
-    harness.prepare_change(&Change::Restart { pull: false }).run(1);
-    harness.apply(&format!("{service}; command = 'new'")).run(5);
-    assert_eq!(
-        (harness.commands().matches("new").count(), harness.commands().matches("old").count()),
-        (3, 2)
-    );
-}
-
-#[test]
-fn service_is_down_if_its_only_healthy_task_is_on_a_disconnected_agent() {
-    for (condition, replaced) in [(Condition::Disconnected, 2), (Condition::Normal, 1)] {
-        let mut harness = lapsing();
-        let healthy = harness.cluster.tasks_on("c").remove(0);
-        harness.cluster.set_lapsing(&healthy, false);
+    for (was_one_healthy, started_tasks) in [(false, 3), (true, 2)] {
+        let mut harness = started(&format!("{service}; command = 'old'"));
+        assert_eq!(harness.placement(), "a b c");
+        harness.cluster.set_outage("job", true);
+        let on_a = harness.cluster.tasks_on("a").remove(0);
+        harness.cluster.set_lapsing(&on_a, !was_one_healthy);
         harness.run(30);
-        harness.set("c", condition).prepare_change(&Change::Restart { pull: false }).run(1);
-        assert_eq!(apply_fix(&mut harness, 5), replaced, "{condition:?}");
+        harness.set("a", Condition::Disconnected).set("b", Condition::Disconnected);
+        harness.prepare_change(&Change::Restart { pull: false }).run(1);
+        harness.apply(&format!("{service}; command = 'new'")).run(5);
+        let commands = harness.commands();
+        assert_eq!((commands.matches("new").count(), commands.matches("old").count()), (started_tasks, 2));
     }
 }
 

@@ -1,6 +1,6 @@
 //! A task that is not healthy may have recovered while its agent could not report that.
 
-use mesos_jobs::Change;
+use mesos_jobs::{Change, RolloutState, Volumes};
 
 use super::{remaining, remaining_on, started_with};
 use crate::harness::{Condition, Harness};
@@ -84,4 +84,54 @@ fn canary_stays_until_its_successor_is_ready_if_the_agent_of_the_old_task_is_dis
     assert_eq!((harness.cluster.tasks_on("b"), remaining_on(&harness, "b")), (vec![canary], (1, 1)));
     harness.set("c", Condition::Normal).run(30);
     assert_eq!((harness.cluster.tasks_on("c").len(), remaining_on(&harness, "b")), (1, (0, 0)));
+}
+
+#[test]
+fn serving_task_is_not_retired_in_favor_of_one_on_a_disconnected_agent() {
+    let rollback = Change::Rollback { version: None, volumes: Volumes::MustStay };
+    let migration = Change::Migrate { agents: vec!["a".to_owned()] };
+    for (change, lost, kept) in [(Change::Promote {}, "b", "a"), (migration, "b", "a"), (rollback, "a", "b")]
+    {
+        let mut harness = started_with(SERVICE, 60);
+        harness.set("a", Condition::Deactivated).set("b", Condition::Normal);
+        harness.apply(&format!("{SERVICE}; update.canaries = 1; env.NEW = 'yes'")).run(60);
+        let serving = harness.cluster.tasks_on(kept);
+        harness.set(lost, Condition::Disconnected).prepare_change(&change).run(1);
+        harness.change(change).run(60);
+        assert_eq!(harness.cluster.tasks_on(kept), serving, "{lost} is lost");
+        assert_ne!(harness.summary().rollout.state, RolloutState::Succeeded);
+        harness.set(lost, Condition::Normal).run(30);
+        assert_eq!(harness.placement(), lost);
+    }
+}
+
+/// Returns a service with one instance on each of two agents, and the agent of instance 0.
+fn pair(lines: &str) -> (Harness, String) {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("count = 2; placement.max_per_agent = 1; {SERVICE}; {lines}")).run(60);
+    let first = harness.status().instances.remove(0).agent_id.unwrap();
+    (harness, first)
+}
+
+#[test]
+fn scaling_down_keeps_a_stand_in_for_a_task_on_a_disconnected_agent() {
+    let (mut harness, first) = pair("env.A = 'a'");
+    let change = Change::Scale { count: 1 };
+    harness.set(&first, Condition::Disconnected).prepare_change(&change).run(1);
+    harness.change(change).run(60);
+    assert_eq!(harness.placement(), "a b");
+    harness.set(&first, Condition::Normal).run(10);
+    assert_eq!(harness.placement(), first);
+}
+
+#[test]
+fn task_on_a_disconnected_agent_does_not_count_toward_min_healthy() {
+    let (mut harness, first) = pair("update.min_healthy = 1");
+    let other = if first == "a" { "b" } else { "a" };
+    let tasks = harness.tasks();
+    harness.set(other, Condition::Disconnected).change(Change::Restart { pull: false }).run(60);
+    assert_eq!(harness.tasks(), tasks);
+    harness.set(other, Condition::Normal).run(90);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
 }
