@@ -10,6 +10,7 @@ use stout::Time;
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
+use crate::rollout::Progress;
 use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
@@ -50,40 +51,67 @@ impl Job {
         self.spec().kind == Kind::Service && self.instances.values().any(is_at_stake)
     }
 
-    /// Marks the tasks whose agents are disconnected, and keeps that current while a decision depends on it. One that is
-    /// not healthy gets the time of a lapse to recover. A system job replaces no task on such an agent.
+    /// Marks the tasks whose agents are disconnected. One that is not healthy gets the time of a lapse to recover. A system
+    /// job replaces no task on such an agent.
     pub(super) fn mark_unreported_tasks(&mut self, inventory: &Inventory, step: &mut Step) {
         if self.spec().kind != Kind::Service {
             return;
         }
-        let revision = self.header.current.revision;
-        let settling_time = self.spec().settling_time();
-        let extent = self.extent();
-        let mut is_at_stake = self.header.rollout.state.is_active();
-        let mut has_unreported_task = false;
-        let mut has_recovering_task = false;
-        for (key, instance) in self.instances.iter_mut() {
-            let is_surplus =
-                extent.standing(*key, instance) == Standing::Surplus && instance.has_running_task();
-            let is_replacing =
-                instance.is_updating || instance.has_several_tasks() || !instance.departures.is_empty();
-            is_at_stake |= is_surplus || is_replacing;
-            for task in instance.tasks_mut() {
-                task.is_unreported = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
-                has_unreported_task |= task.is_unreported;
-                if task.is_unreported && !task.is_healthy() {
-                    task.unreported_at = Some(step.now);
-                    is_at_stake = true;
-                }
-                // Its agent can also disconnect before its time to recover has ended.
-                has_recovering_task |= task.may_become_healthy()
-                    && !task.is_current(revision)
-                    && task.works(settling_time, step.now);
+        for task in self.instances.values_mut().flat_map(|instance| instance.tasks_mut()) {
+            task.is_unreported = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
+            if task.is_unreported && !task.is_healthy() {
+                task.unreported_at = Some(step.now);
             }
         }
-        if has_recovering_task || has_unreported_task && is_at_stake {
+        if self.awaits_reconnection() || self.must_notice_disconnection(step.now) {
             inventory.poll(POLL_INTERVAL, step);
         }
+        if step.is_subscribed && self.is_held_up_by_unreported_task() {
+            self.progress = Progress::new(step.now);
+        }
+    }
+
+    fn has_stand_in(&self) -> bool {
+        let extent = self.extent();
+        self.instances
+            .iter()
+            .any(|(key, it)| extent.standing(*key, it) == Standing::Surplus && it.has_running_task())
+    }
+
+    /// Returns whether a decision can depend on the return of an agent.
+    fn awaits_reconnection(&self) -> bool {
+        let is_replacing =
+            |it: &Instance| it.is_updating || it.has_several_tasks() || !it.departures.is_empty();
+        let is_changing = || {
+            self.header.rollout.state.is_active()
+                || self.has_stand_in()
+                || self.instances.values().any(is_replacing)
+        };
+        let unreported = || self.tasks().filter(|task| task.is_unreported);
+        unreported().next().is_some() && (unreported().any(|task| !task.is_healthy()) || is_changing())
+    }
+
+    /// Returns whether time alone is about to stop a task: an outdated one that has not recovered, or a stand-in.
+    fn must_notice_disconnection(&self, now: Time) -> bool {
+        let spec = self.spec();
+        let is_recovering = |task: &Task| {
+            let is_outdated = !task.is_current(self.header.current.revision);
+            task.may_become_healthy() && is_outdated && task.works(spec.settling_time(), now)
+        };
+        let is_new = |task: &Task| task.is_healthy() && now < task.since + spec.update.healthy_for.0;
+        self.tasks().any(is_recovering) || self.tasks().any(is_new) && self.has_stand_in()
+    }
+
+    /// Returns whether an old task may be waiting for a healthy one to be confirmed, which is no reason to time out.
+    fn is_held_up_by_unreported_task(&self) -> bool {
+        let is_in_doubt = |task: &Task| task.is_unreported && task.is_healthy();
+        let is_waiting = |it: &Instance| {
+            let is_successor =
+                |task: &Task| is_in_doubt(task) && task.is_current(self.header.current.revision);
+            let may_need_room = it.pending_since().is_some() && it.is_seen_serving();
+            may_need_room || it.has_several_tasks() && it.tasks.iter().any(is_successor)
+        };
+        self.tasks().any(is_in_doubt) && self.wanted_instances().any(is_waiting)
     }
 
     /// Replaces all broken instances at once if a rollout begins while only disconnected agents have working tasks.

@@ -127,11 +127,26 @@ fn scaling_down_keeps_a_stand_in_for_a_task_on_a_disconnected_agent() {
 
 #[test]
 fn task_on_a_disconnected_agent_does_not_count_toward_min_healthy() {
-    let (mut harness, first) = pair("update.min_healthy = 1");
+    let (mut harness, first) = pair("update.min_healthy = 1; update.timeout = '30s'");
     let other = if first == "a" { "b" } else { "a" };
     let tasks = harness.tasks();
     harness.set(other, Condition::Disconnected).change(Change::Restart { pull: false }).run(60);
     assert_eq!(harness.tasks(), tasks);
     harness.set(other, Condition::Normal).run(90);
     assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
+fn stand_in_stays_if_the_agent_of_a_recovering_instance_disconnects() {
+    let (mut harness, first) = pair("update.healthy_for = '20s'");
+    let task = harness.cluster.tasks_on(&first).remove(0);
+    harness.cluster.set_lapsing(&task, true);
+    harness.run(1);
+    harness.change(Change::Scale { count: 1 }).run(60);
+    harness.cluster.set_lapsing(&task, false);
+    harness.run(5);
+    harness.set(&first, Condition::Disconnected).run(60);
+    assert_eq!(harness.placement(), "a b");
+    harness.set(&first, Condition::Normal).run(10);
+    assert_eq!(harness.placement(), first);
 }
