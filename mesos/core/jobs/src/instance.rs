@@ -62,6 +62,9 @@ pub(crate) struct StoredInstance {
     /// Whether its turn in an update has begun, and its new task is not ready yet.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_updating: bool,
+    /// Whether that turn began beyond `update.parallel`, because the instance seemed to be broken.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_in_repair: bool,
     /// The agents whose drain waits for it, and why.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) departures: BTreeMap<String, Departure>,

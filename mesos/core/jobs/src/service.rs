@@ -62,6 +62,7 @@ impl Job {
         self.mark_unreported_tasks(inventory, step);
         self.repair_hidden_outage(inventory, step.now);
         let mut passes = Passes::new(self, inventory, step);
+        self.end_needless_repairs(&passes);
         if passes.current.is_paused {
             inventory.poll(drain_lock::POLL_INTERVAL, step);
         }

@@ -124,7 +124,9 @@ impl Job {
             // The agent of an evicted task takes no new one.
             let is_in_the_way = !task.is_evicted || self.must_run_alone(task, spec);
             let is_running = !task.is_stopping() && task.unconfirmed_since.is_none();
-            if is_in_the_way && is_running && self.volume_conflict(key.index, spec).is_none() {
+            // A repair stops only a task that is known to be broken, and does so without making room.
+            let may_stop = is_running && !instance.is_in_repair;
+            if is_in_the_way && may_stop && self.volume_conflict(key.index, spec).is_none() {
                 blockers.push(Blocker {
                     key: *key,
                     task: task.clone(),

@@ -82,10 +82,19 @@ impl Instance {
         }
     }
 
+    /// Begins a turn that needs no slot.
+    pub(crate) fn begin_repair(&mut self) {
+        if !self.is_updating {
+            self.edit().is_in_repair = true;
+        }
+        self.begin_turn();
+    }
+
     pub(crate) fn end_turn(&mut self) {
         self.lacks_room = false;
         if self.is_updating {
             self.edit().is_updating = false;
+            self.edit().is_in_repair = false;
         }
     }
 }

@@ -269,8 +269,12 @@ impl Pass {
         }
         match decision {
             Decision::Keep => instance.wait = Wait::Nothing,
-            Decision::BeginTurn | Decision::Repair => {
+            Decision::BeginTurn => {
                 instance.begin_turn();
+                self.replace(instance, step);
+            }
+            Decision::Repair => {
+                instance.begin_repair();
                 self.replace(instance, step);
             }
             Decision::Start => self.replace(instance, step),

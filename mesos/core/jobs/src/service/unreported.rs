@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use stout::Time;
 
+use super::pass::{Passes, Stage};
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
@@ -137,7 +138,17 @@ impl Job {
         };
         let broken: Vec<_> = self.updated().filter(|(_, it)| is_broken(it)).map(|(key, _)| key).collect();
         for key in broken {
-            self.instances.get_or_add(key).begin_turn();
+            self.instances.get_or_add(key).begin_repair();
+        }
+    }
+
+    /// Makes an instance wait for a regular turn if its old task turns out to be healthy before a successor has started.
+    pub(super) fn end_needless_repairs(&mut self, passes: &Passes) {
+        for (key, instance) in self.instances.iter_mut() {
+            let has_recovered = instance.is_in_repair && instance.is_healthy();
+            if has_recovered && passes.for_instance(*key).stage(instance) == Stage::Updating {
+                instance.end_turn();
+            }
         }
     }
 }

@@ -99,6 +99,36 @@ fn repair_starts_the_successors_of_broken_tasks_on_disconnected_agents() {
 }
 
 #[test]
+fn tasks_that_recover_while_their_agents_are_disconnected_take_turns() {
+    let ring = format!("{RING}; update.min_healthy = 1; readiness.command = 'a'");
+    for (was_one_healthy, has_failover) in [(false, false), (false, true), (true, false), (true, true)] {
+        let mut harness = started(&format!("{ring}; command = 'old'"));
+        let old = harness.tasks();
+        for task in &old[usize::from(was_one_healthy)..] {
+            harness.cluster.set_lapsing(task, true);
+        }
+        harness.run(30);
+        for agent in ["a", "b", "c"] {
+            harness.set(agent, Condition::Disconnected);
+        }
+        harness.prepare_change(&Change::Restart { pull: false }).run(1);
+        harness.apply(&format!("{ring}; command = 'hang'")).run(5);
+        if has_failover {
+            harness.fail_over(1).run(5);
+        }
+        for agent in ["a", "b", "c"] {
+            harness.set(agent, Condition::Normal);
+        }
+        for task in &old {
+            harness.cluster.set_lapsing(task, false);
+        }
+        let case = format!("one was healthy: {was_one_healthy}, failover: {has_failover}");
+        harness.run(60);
+        assert_eq!(harness.commands(), "hang old old", "{case}");
+    }
+}
+
+#[test]
 fn task_on_an_agent_that_is_away_does_not_hold_up_a_repair() {
     for condition in [Condition::Disconnected, Condition::Absent] {
         let mut harness = lapsing();
