@@ -103,16 +103,23 @@ impl Job {
         self.tasks().any(is_recovering) || self.tasks().any(is_new) && self.has_stand_in()
     }
 
-    /// Returns whether an old task may be waiting for a healthy one to be confirmed, which is no reason to time out.
+    /// Returns whether an old task may be waiting for a healthy one to be confirmed, which is no reason to time out. A new
+    /// task that does not get healthy is one.
     fn is_held_up_by_unreported_task(&self) -> bool {
+        let is_new = |task: &Task| task.is_current(self.header.current.revision);
         let is_in_doubt = |task: &Task| task.is_unreported && task.is_healthy();
         let is_waiting = |it: &Instance| {
-            let is_successor =
-                |task: &Task| is_in_doubt(task) && task.is_current(self.header.current.revision);
+            let is_successor = |task: &Task| is_in_doubt(task) && is_new(task);
             let may_need_room = it.pending_since().is_some() && it.is_seen_serving();
             may_need_room || it.has_several_tasks() && it.tasks.iter().any(is_successor)
         };
-        self.tasks().any(is_in_doubt) && self.wanted_instances().any(is_waiting)
+        let is_failing = |it: &Instance| match it.tasks.iter().find(|task| is_new(task)) {
+            Some(task) => !task.is_healthy(),
+            None => it.is_updating && it.failures > 0,
+        };
+        self.tasks().any(is_in_doubt)
+            && self.wanted_instances().any(is_waiting)
+            && !self.wanted_instances().any(is_failing)
     }
 
     /// Replaces all broken instances at once if a rollout begins while only disconnected agents have working tasks.

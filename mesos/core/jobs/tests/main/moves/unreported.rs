@@ -150,3 +150,17 @@ fn stand_in_stays_if_the_agent_of_a_recovering_instance_disconnects() {
     harness.set(&first, Condition::Normal).run(10);
     assert_eq!(harness.placement(), first);
 }
+
+#[test]
+fn version_that_hangs_times_out_while_an_old_task_is_on_a_disconnected_agent() {
+    let service = "count = 3; placement.max_per_agent = 1; readiness.command = 'a'; \
+                   update = { parallel = 3, min_healthy = 1, timeout = '20s' }";
+    let mut harness = Harness::new(&["a", "b", "c"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("{service}; command = 'old'")).run(60);
+    harness.set("c", Condition::Disconnected).prepare_change(&Change::Restart { pull: false }).run(1);
+    harness.apply(&format!("{service}; command = 'hang'")).run(15);
+    assert!(harness.commands().contains("hang"), "{}", harness.commands());
+    harness.run(25);
+    assert!(harness.error().contains("made no progress for 20s"), "{:?}", harness.status());
+}
