@@ -90,6 +90,29 @@ fn drain_fails_if_a_reactivation_ends_the_wait_for_a_service_that_is_down() {
 }
 
 #[test]
+fn drain_moves_the_old_task_of_an_update_that_adds_a_volume() {
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE, "role = 'web'"]);
+    shell.output("job apply web.toml");
+    let (agent, tasks) = (running(&shell, "web", "agent_id").remove(0), running(&shell, "web", "task_id"));
+    shell.output(&format!("maintenance deactivate {agent}"));
+    let file = shell.scratch.file("may-run", "");
+    std::fs::remove_file(&file).unwrap();
+    let readiness = format!("readiness = {{ command = 'test -e {file}', interval = '200ms' }}");
+    write(&shell, "web", &[SERVICE, "role = 'web'", &readiness, "volumes = [{ path = 'data', size = 8 }]"]);
+    shell.output("job apply web.toml --detach");
+
+    let drain = format!("maintenance drain {agent} --migrate --wait");
+    shell.fails(&format!("{drain} --migrate-timeout 1secs"), "moving 1 of its tasks");
+    assert_eq!(running(&shell, "web", "task_id"), tasks);
+    std::fs::write(file, "").unwrap();
+    shell.output(&drain);
+    let agents = running(&shell, "web", "agent_id");
+    assert!(agents.len() == 1 && agents[0] != agent, "{agents:?}");
+}
+
+#[test]
 fn task_that_must_stop_first_stays_on_a_disconnected_agent() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let shell = Shell::of(&cluster);

@@ -270,6 +270,9 @@ pub struct InstanceStatus {
     /// Whether the current task is.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_group: bool,
+    /// Whether the job has volumes, but the task is of an earlier version that has none.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub lacks_volumes: bool,
     /// The task's agent.
     pub agent_id: Option<String>,
     /// That agent's hostname.

@@ -85,11 +85,20 @@ impl Affected {
         row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
     }
 
-    fn tasks_left(&self, job: &Status) -> usize {
+    fn rows_left<'a>(&self, job: &'a Status) -> impl Iterator<Item = &'a InstanceStatus> {
         let is_unwanted =
             |row: &InstanceStatus| job.spec.kind == Kind::Service && row.index >= job.summary.count;
         let drained = job.instances.iter().filter(|row| self.is_drained(row));
-        drained.filter(|row| row.state != InstanceState::Unreachable || !is_unwanted(row)).count()
+        drained.filter(move |row| row.state != InstanceState::Unreachable || !is_unwanted(row))
+    }
+
+    fn tasks_left(&self, job: &Status) -> usize {
+        self.rows_left(job).count()
+    }
+
+    /// Returns the number of tasks that a migration waits for.
+    fn tasks_to_await(&self, job: &Status) -> usize {
+        self.rows_left(job).filter(|row| !job.spec.kind.is_service() || job.can_move(row)).count()
     }
 
     /// Returns the jobs that wait for an unreachable task on the agents. [`effects`](Self::effects) omits such tasks.
@@ -157,7 +166,7 @@ impl Affected {
         Ok(verdicts)
     }
 
-    /// Moves the services without volumes off the agents, which must be deactivated, and waits for their batch tasks.
+    /// Moves the services' tasks without volumes off the agents, which must be deactivated, and waits for batch tasks.
     /// Returns whether it had to wait.
     pub(crate) async fn migrate(&mut self, began: Instant, limit: Duration) -> Result<bool> {
         let mut printed = BTreeSet::new();
@@ -203,12 +212,11 @@ impl Affected {
 
     async fn move_job(&self, job: &Status) -> Result<Option<String>> {
         let name = &job.summary.name;
-        let left = self.tasks_left(job);
-        let is_service = job.spec.kind == Kind::Service;
-        if left == 0 || is_service && job.spec.is_stateful() || job.spec.kind == Kind::System {
+        let left = self.tasks_to_await(job);
+        if left == 0 {
             return Ok(None);
         }
-        if !is_service {
+        if job.spec.kind != Kind::Service {
             return Ok(Some(plain(&format!("job {name}: waiting for {left} of its tasks to end"))));
         }
         // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
@@ -224,7 +232,7 @@ impl Affected {
     /// Describes the services that have left the agents, but are not yet healthy elsewhere.
     async fn unfinished_moves(&mut self) -> Result<Vec<String>> {
         let moves: Vec<_> = self.verdicts().await?.into_iter().flat_map(|verdict| verdict.moves).collect();
-        let present = self.jobs.iter().filter(|job| self.tasks_left(job) > 0 && !job.spec.is_stateful());
+        let present = self.jobs.iter().filter(|job| self.tasks_to_await(job) > 0);
         let present: BTreeSet<_> = present.map(|job| &job.summary.name).collect();
         let describe = |Move { job, instances, problem }| {
             let text = format!("job {job}: waiting for {instances} of its moved instances to become healthy");

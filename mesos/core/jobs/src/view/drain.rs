@@ -61,7 +61,7 @@ pub struct DrainEffect {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Migration {
-    /// It replaces them on other agents.
+    /// It replaces them on other agents, except for any that have volumes.
     Moves,
     /// It waits for them to end.
     Waits,
@@ -90,12 +90,19 @@ impl InstanceStatus {
 }
 
 impl Status {
+    /// Returns whether a migration waits for the task of a row to leave its agent. An update that removes the volumes of
+    /// a service also moves the tasks that still have them.
+    pub fn can_move(&self, row: &InstanceStatus) -> bool {
+        self.spec.kind == Kind::Service && (!self.spec.is_stateful() || row.lacks_volumes)
+    }
+
     /// Returns what a drain of the agents with these IDs would do to this job, if it has a task there.
     pub fn drain_effect(&self, agents: &[String]) -> Option<DrainEffect> {
         let is_live = |row: &&InstanceStatus| row.state != InstanceState::Unreachable;
-        let tasks = self.instances.iter().filter(is_live).filter(|row| row.is_on(agents)).count();
+        let drained = || self.instances.iter().filter(is_live).filter(|row| row.is_on(agents));
+        let tasks = drained().count();
         let migration = match self.spec.kind {
-            Kind::Service if !self.spec.is_stateful() => Migration::Moves,
+            Kind::Service if drained().any(|row| self.can_move(row)) => Migration::Moves,
             Kind::Service | Kind::System => Migration::Stays,
             Kind::Batch | Kind::Scheduled => Migration::Waits,
         };
@@ -131,7 +138,7 @@ impl Status {
         let minimum = self.spec.min_healthy(self.spec.count).min(*count);
         let is_below_minimum = left < minimum as usize;
         let breaks_min_healthy = is_below_minimum && self.spec.update.min_healthy.is_some();
-        let is_pinned = self.spec.is_stateful();
+        let is_pinned = self.instances.iter().any(|row| is_interrupted(row) && !self.can_move(row));
         let consequence = if breaks_min_healthy {
             format!(", but its min_healthy is {minimum}")
         } else if is_pinned {

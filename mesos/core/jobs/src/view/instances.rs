@@ -110,6 +110,7 @@ impl Scheduler {
             hostname: Some(task.hostname.clone()),
             ports: task.ports.clone(),
             is_group: task.is_group,
+            lacks_volumes: job.spec().is_stateful() && task.volumes.is_empty(),
             ..base.clone()
         };
         let standing = if key.run == 0 { job.extent().standing(key, instance) } else { Standing::Wanted };

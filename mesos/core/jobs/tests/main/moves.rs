@@ -4,8 +4,9 @@ mod unreported;
 mod without_stop_first;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::JobState;
+use mesos_jobs::view::{JobState, Migration};
 use mesos_jobs::{Change, Volumes};
+use mesos_resources::Resources;
 
 use crate::harness::{Condition, Harness};
 
@@ -231,4 +232,21 @@ fn instance_that_was_stopped_first_is_awaited_by_a_drain_of_its_next_agent() {
     harness.cluster.set_outage("job", false);
     harness.set("a", Condition::Normal).run(90);
     assert_eq!(remaining_on(&harness, "b").1, 0);
+}
+
+#[test]
+fn task_without_volumes_moves_during_an_update_that_adds_one() {
+    let service = "role = 'r'; readiness.command = 'a'; command = 'a'";
+    let mut harness = started_with(service, 60);
+    *harness.cluster.agents.get_mut("b").unwrap() += Resources::parse("disk:1000", "*").unwrap();
+    let outlook = |harness: &Harness, agent: &str| {
+        let verdict = harness.scheduler.drain_verdict(&[agent.to_owned()], &|_| true, harness.now());
+        (verdict.effects[0].migration, verdict.interruptions[0].is_pinned)
+    };
+    harness.set("a", Condition::Deactivated);
+    harness.apply(&format!("{service}; volumes = [{{ path = 'data', size = 1 }}]")).run(10);
+    assert_eq!(outlook(&harness, "a"), (Migration::Moves, false));
+    assert_eq!(request_move(&mut harness, "a").run(10), 1);
+    assert_eq!(harness.set("b", Condition::Normal).run(60), 1);
+    assert_eq!((remaining(&harness), outlook(&harness, "b")), ((0, 0), (Migration::Stays, true)));
 }
