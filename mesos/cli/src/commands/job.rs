@@ -24,6 +24,7 @@ use crate::args::job::Job;
 pub(super) use client::Client;
 pub(super) use drain_search::{JobSearch, job_frameworks};
 pub(super) use explain::explain;
+pub(super) use migration::Shortfall;
 use rollout::Action;
 
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {

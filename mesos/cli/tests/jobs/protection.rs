@@ -90,6 +90,31 @@ fn drain_fails_if_a_reactivation_ends_the_wait_for_a_service_that_is_down() {
 }
 
 #[test]
+fn reactivation_does_not_fail_a_drain_because_of_a_service_that_was_already_broken() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    let file = shell.scratch.file("may-run", "");
+    let command = format!("command = 'while test -e {file}; do sleep 0.1; done'");
+    write(&shell, "report", &[&command, "kind = 'batch'"]);
+    shell.output("job apply report.toml --detach");
+    let health = "health = { command = 'false', grace_period = '1h' }";
+    write(&shell, "web", &[SERVICE, health]);
+    shell.output("job apply web.toml --detach");
+    until("the service", || shell.output("job status web").contains("has not passed yet").then_some(()));
+    let agent = until("the batch task", || running(&shell, "report", "agent_id").pop());
+    let line = format!("maintenance drain {agent} --migrate");
+    let mut drain = Daemon::spawn(shell.scratch, "drain", shell.command(&line));
+    until("the move", || shell.json("job status web")["instances"][0]["task_id"].is_null().then_some(()));
+    // Otherwise the service would start on the reactivated agent, and move again.
+    write(&shell, "web", &[SERVICE, health, "placement.attributes.rack = 'none'"]);
+    shell.output("job apply web.toml --detach");
+    shell.output(&format!("maintenance reactivate {agent}"));
+    std::fs::remove_file(file).unwrap();
+    assert!(drain.wait().success(), "{}", drain.log());
+    assert!(drain.log().contains("warning: job web has 0 of 1 instances healthy"), "{}", drain.log());
+}
+
+#[test]
 fn drain_moves_the_old_task_of_an_update_that_adds_a_volume() {
     let cluster = Cluster::local(2);
     let shell = Shell::of(&cluster);

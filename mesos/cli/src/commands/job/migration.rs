@@ -1,6 +1,6 @@
 //! The part of `mesos maintenance drain` that concerns jobs: what the drain would do to them, and moving them first.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
@@ -31,6 +31,15 @@ pub(crate) struct Affected {
     /// The agents that other drains are emptying.
     draining: Vec<String>,
     jobs: Vec<Status>,
+    /// For each job, the instances whose health the migration has waited for.
+    awaited: BTreeMap<String, BTreeSet<u32>>,
+}
+
+/// A service that a migration has left with too few healthy instances.
+pub(crate) struct Shortfall {
+    pub(crate) text: String,
+    /// Whether the migration has waited for one of the instances that are down.
+    pub(crate) was_awaited: bool,
 }
 
 impl Affected {
@@ -40,6 +49,7 @@ impl Affected {
             agents: agents.iter().map(|id| id.value.clone()).collect(),
             draining,
             jobs: Vec::new(),
+            awaited: BTreeMap::new(),
         }
     }
 
@@ -189,16 +199,26 @@ impl Affected {
         }
     }
 
-    /// Describes the movable services that have too few healthy instances.
-    pub(crate) fn shortfalls(&self) -> Vec<String> {
-        let is_movable = |job: &&Status| job.spec.kind == Kind::Service && !job.spec.is_stateful();
-        let describe = |job: &Status| {
-            let Summary { name, healthy, count, .. } = &job.summary;
-            let problem = in_parentheses(job.first_problem());
-            let text = format!("job {name} has {healthy} of {count} instances healthy{problem}");
-            (*healthy < *count as usize).then(|| plain(&text))
+    /// Returns the movable services that have too few healthy instances.
+    pub(crate) fn shortfalls(&self) -> Vec<Shortfall> {
+        self.jobs.iter().filter_map(|job| self.shortfall(job)).collect()
+    }
+
+    fn shortfall(&self, job: &Status) -> Option<Shortfall> {
+        let Summary { name, healthy, count, .. } = &job.summary;
+        let is_down = |index: &u32| {
+            let is_running =
+                |row: &InstanceStatus| row.index == *index && row.state == InstanceState::Running;
+            index < count && !job.instances.iter().any(is_running)
         };
-        self.jobs.iter().filter(is_movable).filter_map(describe).collect()
+        let was_awaited = self.awaited.get(name).is_some_and(|indices| indices.iter().any(is_down));
+        let is_movable = was_awaited || job.spec.kind == Kind::Service && !job.spec.is_stateful();
+        if !is_movable || *healthy >= *count as usize {
+            return None;
+        }
+        let problem = in_parentheses(job.first_problem());
+        let text = plain(&format!("job {name} has {healthy} of {count} instances healthy{problem}"));
+        Some(Shortfall { text, was_awaited })
     }
 
     /// Requests the move of each job, and describes what is left to wait for.
@@ -232,9 +252,12 @@ impl Affected {
     /// Describes the services that have left the agents, but are not yet healthy elsewhere.
     async fn unfinished_moves(&mut self) -> Result<Vec<String>> {
         let moves: Vec<_> = self.verdicts().await?.into_iter().flat_map(|verdict| verdict.moves).collect();
+        for Move { job, indices, .. } in &moves {
+            self.awaited.entry(job.clone()).or_default().extend(indices);
+        }
         let present = self.jobs.iter().filter(|job| self.tasks_to_await(job) > 0);
         let present: BTreeSet<_> = present.map(|job| &job.summary.name).collect();
-        let describe = |Move { job, instances, problem }| {
+        let describe = |Move { job, instances, problem, .. }| {
             let text = format!("job {job}: waiting for {instances} of its moved instances to become healthy");
             plain(&(text + &in_parentheses(problem)))
         };

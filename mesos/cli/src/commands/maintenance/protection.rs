@@ -13,7 +13,7 @@ use super::lock::DrainLock;
 use crate::api::{Api, NotFound};
 use crate::args::maintenance::Drain;
 use crate::commands::agent_name::{agents, unregistered};
-use crate::commands::job::{JobSearch, job_frameworks};
+use crate::commands::job::{JobSearch, Shortfall, job_frameworks};
 use crate::output::{line, note, plain, print, table};
 
 /// Leaves time to begin the drain before the lock expires.
@@ -129,12 +129,12 @@ fn check(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> an
 }
 
 /// Moves the tasks off the deactivated agents. It searches again after each wait, during which an agent can return
-/// with more tasks. Returns a description of each service that is left with too few healthy instances.
+/// with more tasks. Returns the services that are left with too few healthy instances.
 pub(super) async fn move_tasks(
     master: &Api,
     jobs: &JobSearch<'_>,
     args: &Drain,
-) -> anyhow::Result<Vec<String>> {
+) -> anyhow::Result<Vec<Shortfall>> {
     let began = Instant::now();
     let mut shortfalls = Vec::new();
     // More tasks may have been launched until the deactivation.
@@ -167,21 +167,20 @@ pub(super) async fn move_tasks(
 pub(super) async fn report_shortfalls(
     master: &Api,
     drained: &[AgentId],
-    shortfalls: &[String],
+    shortfalls: &[Shortfall],
 ) -> anyhow::Result<()> {
-    if shortfalls.is_empty() {
-        return Ok(());
-    }
-    for agent in agents(master).await?.into_iter().filter(|agent| !agent.deactivated()) {
-        if let Some(id) = agent.agent_info.id.filter(|id| drained.contains(id)) {
+    let awaited: Vec<_> = shortfalls.iter().filter(|it| it.was_awaited).map(|it| it.text.as_str()).collect();
+    if !awaited.is_empty() {
+        let active = agents(master).await?.into_iter().filter(|agent| !agent.deactivated());
+        if let Some(id) = active.filter_map(|agent| agent.agent_info.id).find(|id| drained.contains(id)) {
             bail!(
                 "nothing was drained, because agent '{id}' was reactivated, and {}",
-                shortfalls.join(", and ")
+                awaited.join(", and ")
             );
         }
     }
-    for text in shortfalls {
-        note(&format!("warning: {text}"));
+    for shortfall in shortfalls {
+        note(&format!("warning: {}", shortfall.text));
     }
     Ok(())
 }

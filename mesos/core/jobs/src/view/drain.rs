@@ -34,6 +34,9 @@ pub struct Move {
     pub job: String,
     /// The number of its moving instances whose new task has not been healthy for `healthy_for` yet.
     pub instances: usize,
+    /// Their indices.
+    #[serde(default)]
+    pub indices: Vec<u32>,
     /// What keeps an instance from running.
     pub problem: Option<String>,
 }
@@ -170,20 +173,26 @@ impl Scheduler {
     /// Returns what killing the tasks on the agents with these IDs would do.
     pub fn drain_verdict(&self, agents: &[String], visible: Permission<'_>, now: Time) -> DrainVerdict {
         let drained: BTreeSet<_> = agents.iter().collect();
-        let is_moving = |instance: &&Instance| instance.departures.keys().any(|id| drained.contains(id));
+        let is_moving = |instance: &Instance| instance.departures.keys().any(|id| drained.contains(id));
         let mut verdict = DrainVerdict::default();
         for job in self.state.live_jobs() {
-            let moving = job.wanted_instances().filter(is_moving).count();
-            if moving == 0 && !job.tasks().any(|task| drained.contains(&task.agent)) {
+            let moving = job.wanted().filter(|(_, instance)| is_moving(instance));
+            let indices: Vec<_> = moving.map(|(key, _)| key.index).collect();
+            if indices.is_empty() && !job.tasks().any(|task| drained.contains(&task.agent)) {
                 continue;
             }
             let Ok(mut status) = self.status(&job.spec().name, visible, now) else { continue };
             job.anticipate_stops(&mut status, agents);
             verdict.interruptions.extend(status.interruption(agents));
             verdict.effects.extend(status.drain_effect(agents));
-            if moving > 0 {
+            if !indices.is_empty() {
                 let problem = status.first_problem();
-                verdict.moves.push(Move { job: status.summary.name, instances: moving, problem });
+                verdict.moves.push(Move {
+                    job: status.summary.name,
+                    instances: indices.len(),
+                    indices,
+                    problem,
+                });
             }
         }
         verdict
