@@ -104,7 +104,7 @@ impl Job {
     }
 
     /// Returns whether an old task may be waiting for a healthy one to be confirmed, which is no reason to time out. A new
-    /// task that does not get healthy is one.
+    /// task that does not get healthy on a connected agent is one.
     fn is_held_up_by_unreported_task(&self) -> bool {
         let is_new = |task: &Task| task.is_current(self.header.current.revision);
         let is_in_doubt = |task: &Task| task.is_unreported && task.is_healthy();
@@ -114,7 +114,7 @@ impl Job {
             may_need_room || it.has_several_tasks() && it.tasks.iter().any(is_successor)
         };
         let is_failing = |it: &Instance| match it.tasks.iter().find(|task| is_new(task)) {
-            Some(task) => !task.is_healthy(),
+            Some(task) => !task.is_healthy() && !task.is_unreported,
             None => it.is_updating && it.failures > 0,
         };
         self.tasks().any(is_in_doubt)

@@ -164,3 +164,23 @@ fn version_that_hangs_times_out_while_an_old_task_is_on_a_disconnected_agent() {
     harness.run(25);
     assert!(harness.error().contains("made no progress for 20s"), "{:?}", harness.status());
 }
+
+#[test]
+fn starting_task_on_a_disconnected_agent_does_not_end_the_suspension_of_the_timeout() {
+    let service = "count = 4; placement.max_per_agent = 2; readiness.command = 'a'; \
+                   update = { stop_first = true, parallel = 2, min_healthy = 2, timeout = '25s' }";
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.has_executors = true;
+    harness.apply(&format!("{service}; command = 'old'")).run(60);
+    assert_eq!(harness.placement(), "a b a b");
+    harness.apply(&format!("{service}; command = 'new'")).run(1);
+    let starting = harness.tasks().remove(1);
+    assert_eq!(harness.commands(), "new new old old");
+    harness.cluster.set_lapsing(&starting, true);
+    harness.run(1);
+    // Instance 2 cannot stop, because instance 3 no longer counts toward min_healthy.
+    harness.set("b", Condition::Disconnected).run(60);
+    harness.set("b", Condition::Normal).cluster.set_lapsing(&starting, false);
+    harness.run(60);
+    assert_eq!(harness.commands(), "new new new new", "{}", harness.error());
+}
