@@ -141,3 +141,19 @@ fn drain_dialog_waits_until_a_moved_instance_is_healthy() {
     browser.shows("is draining");
     assert_eq!(super::running(&shell, "web", "task_id").len(), 1);
 }
+
+#[test]
+fn drain_dialog_stops_if_the_agent_is_reactivated() {
+    let Some(browser) = Browser::start() else { return };
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    let (agent, _) = super::start_job_that_cannot_restart(&shell, "");
+    open_drain_dialog(&browser, &cluster, &agent);
+    browser.shows("1 task is moved first");
+    browser.run("document.querySelector('dialog [type=submit]').click()");
+    browser.shows("waits for web to become healthy");
+
+    shell.output(&format!("maintenance reactivate {agent}"));
+    browser.shows("Nothing was drained, because the agent was reactivated");
+    assert!(!shell.output("agents").to_lowercase().contains("drain"));
+}

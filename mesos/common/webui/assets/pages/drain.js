@@ -116,6 +116,12 @@ async function moveJobs(agent, report, isWanted) {
   let hasRequested = false;
   while (isWanted()) {
     const { effects, moves, checked, unchecked } = await verdictOf(agent);
+    // This follows the verdict, so that a task which has started on the reactivated agent is not moved. Without a verdict,
+    // the master may be down.
+    if (checked.length > 0 && await isReactivated(agent)) {
+      report('');
+      throw new Error('Nothing was drained, because the agent was reactivated. Moves that have begun continue.');
+    }
     const left = effects.filter((effect) => effect.migration !== 'stays');
     const onTheWay = moves.filter((move) => !left.some(({ job }) => job === move.job));
     const names = [
@@ -138,6 +144,13 @@ async function moveJobs(agent, report, isWanted) {
     await new Promise((resolve) => { setTimeout(resolve, 1000); });
   }
   return false;
+}
+
+/** @type {(agent: Agent) => Promise<boolean>} */
+async function isReactivated(agent) {
+  /** @type {{slaves: {deactivated?: boolean}[]}} */
+  const { slaves } = await get('slaves', { slave_id: agent.id, fields: 'id,deactivated' });
+  return slaves.some(({ deactivated }) => !deactivated);
 }
 
 /** @type {(agent: Agent, effects: Effect[]) => Promise<void>} */
