@@ -12,6 +12,7 @@ mod import;
 mod logs;
 mod migration;
 mod plan;
+mod reactivation;
 mod rollout;
 mod run;
 mod status;
@@ -24,7 +25,7 @@ use crate::args::job::Job;
 pub(super) use client::Client;
 pub(super) use drain_search::{JobSearch, job_frameworks};
 pub(super) use explain::explain;
-pub(super) use migration::Shortfall;
+pub(super) use reactivation::Reactivated;
 use rollout::Action;
 
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {

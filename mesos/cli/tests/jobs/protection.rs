@@ -1,5 +1,7 @@
 //! Commands that could stop a service or lose its data.
 
+use nix::sys::signal::Signal;
+
 use super::{SERVICE, running, start_job_that_cannot_restart, write};
 use crate::harness::{Cluster, Daemon, Shell, until};
 
@@ -39,9 +41,12 @@ fn drain_waits_until_a_moved_instance_is_healthy() {
     });
     let repeated = format!("maintenance drain {agent} --migrate --migrate-timeout 1secs");
     shell.fails(&repeated, "1 of its moved instances to become healthy");
-    shell.output(&format!("maintenance reactivate {agent}"));
-    shell.fails(&repeated, "1 of its moved instances to become healthy");
     assert!(drain.is_running());
+    shell.output(&format!("maintenance reactivate {agent}"));
+    assert!(!drain.wait().success() && drain.log().contains("was reactivated"), "{}", drain.log());
+    let command = shell.command(&format!("maintenance drain {agent} --migrate --wait"));
+    let mut drain = Daemon::spawn(shell.scratch, "again", command);
+    until("its wait", || drain.log().contains("1 of its moved instances to become healthy").then_some(()));
 
     std::fs::write(file, "").unwrap();
     assert!(drain.wait().success(), "{}", drain.log());
@@ -87,6 +92,30 @@ fn drain_fails_if_a_reactivation_ends_the_wait_for_a_service_that_is_down() {
         assert!(!drain.wait().success(), "{}", drain.log());
         assert!(drain.log().contains("was reactivated, and job web has 0 of 1"), "{}", drain.log());
     }
+}
+
+#[test]
+fn drain_leaves_the_task_that_brings_an_instance_back_on_a_reactivated_agent() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE]);
+    shell.output("job apply web.toml");
+    let (agent, task) =
+        (running(&shell, "web", "agent_id").remove(0), running(&shell, "web", "task_id").remove(0));
+    let line = format!("maintenance drain {agent} --migrate");
+    let mut drain = Daemon::spawn(shell.scratch, "drain", shell.command(&line));
+    until("the move", || drain.log().contains("moving 1 of its tasks").then_some(()));
+    shell.output(&format!("tasks kill {task}"));
+    until("the wait", || drain.log().contains("moved instances to become healthy").then_some(()));
+
+    // The command finds the new task at its next poll.
+    drain.signal(Signal::SIGSTOP);
+    shell.output(&format!("maintenance reactivate {agent}"));
+    let successor = until("the successor", || running(&shell, "web", "task_id").pop());
+    drain.signal(Signal::SIGCONT);
+    assert!(!drain.wait().success(), "{}", drain.log());
+    assert!(drain.log().contains("error: nothing was drained, because agent"), "{}", drain.log());
+    assert_eq!(running(&shell, "web", "task_id"), [successor]);
 }
 
 #[test]

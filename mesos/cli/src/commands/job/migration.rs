@@ -15,10 +15,13 @@ use mesos_jobs::view::{
 use serde_json::{Value, json};
 
 use super::client::{Client, NoJob};
-use crate::api::NotFound;
+use super::reactivation::Reactivated;
+use crate::api::{Api, NotFound};
 use crate::output::{note, plain};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// A migration needs only the job server, so a master that does not respond must not hold it up.
+const MASTER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The longest list of agents that is sent in a URL.
 const QUERY_BYTES_MAX: usize = 8000;
 /// A number of agent IDs that fit into it.
@@ -33,13 +36,6 @@ pub(crate) struct Affected {
     jobs: Vec<Status>,
     /// For each job, the instances whose health the migration has waited for.
     awaited: BTreeMap<String, BTreeSet<u32>>,
-}
-
-/// A service that a migration has left with too few healthy instances.
-pub(crate) struct Shortfall {
-    pub(crate) text: String,
-    /// Whether the migration has waited for one of the instances that are down.
-    pub(crate) was_awaited: bool,
 }
 
 impl Affected {
@@ -178,13 +174,16 @@ impl Affected {
 
     /// Moves the services' tasks without volumes off the agents, which must be deactivated, and waits for batch tasks.
     /// Returns whether it had to wait.
-    pub(crate) async fn migrate(&mut self, began: Instant, limit: Duration) -> Result<bool> {
+    pub(crate) async fn migrate(&mut self, master: &Api, began: Instant, limit: Duration) -> Result<bool> {
         let mut printed = BTreeSet::new();
         loop {
             let mut remaining = self.request_moves().await?;
             remaining.extend(self.unfinished_moves().await?);
             if remaining.is_empty() {
-                return Ok(!printed.is_empty());
+                return match Reactivated::find(master, &self.agents, self.outages()).await? {
+                    Some(reactivated) => Err(reactivated.into()),
+                    None => Ok(!printed.is_empty()),
+                };
             }
             if began.elapsed() >= limit {
                 bail!("timed out after {}: {}", stout::duration::format(limit), remaining.join("; "));
@@ -195,30 +194,37 @@ impl Affected {
                 }
             }
             tokio::time::sleep(POLL_INTERVAL).await;
+            // An instance can be back on a reactivated agent within one interval.
+            let mut outages = self.outages();
             self.refresh().await?;
+            if outages.is_empty() {
+                outages = self.outages();
+            }
+            let search = Reactivated::find(master, &self.agents, outages);
+            if let Ok(Ok(Some(reactivated))) = tokio::time::timeout(MASTER_TIMEOUT, search).await {
+                return Err(reactivated.into());
+            }
         }
     }
 
-    /// Returns the movable services that have too few healthy instances.
-    pub(crate) fn shortfalls(&self) -> Vec<Shortfall> {
-        self.jobs.iter().filter_map(|job| self.shortfall(job)).collect()
-    }
-
-    fn shortfall(&self, job: &Status) -> Option<Shortfall> {
-        let Summary { name, healthy, count, .. } = &job.summary;
-        let is_down = |index: &u32| {
-            let is_running =
-                |row: &InstanceStatus| row.index == *index && row.state == InstanceState::Running;
-            index < count && !job.instances.iter().any(is_running)
+    /// Describes the movable services that have too few healthy instances.
+    pub(crate) fn shortfalls(&self) -> Vec<String> {
+        let is_movable = |job: &&Status| {
+            let was_awaited = self.awaited.contains_key(&job.summary.name);
+            was_awaited || job.spec.kind == Kind::Service && !job.spec.is_stateful()
         };
-        let was_awaited = self.awaited.get(name).is_some_and(|indices| indices.iter().any(is_down));
-        let is_movable = was_awaited || job.spec.kind == Kind::Service && !job.spec.is_stateful();
-        if !is_movable || *healthy >= *count as usize {
-            return None;
-        }
-        let problem = in_parentheses(job.first_problem());
-        let text = plain(&format!("job {name} has {healthy} of {count} instances healthy{problem}"));
-        Some(Shortfall { text, was_awaited })
+        self.jobs.iter().filter(is_movable).filter_map(describe_shortfall).collect()
+    }
+
+    /// Describes the services in which an instance that the migration has waited for is down.
+    fn outages(&self) -> Vec<String> {
+        let has_outage = |job: &&Status| {
+            let running = job.instances.iter().filter(|row| row.state == InstanceState::Running);
+            let running: BTreeSet<_> = running.map(|row| row.index).collect();
+            let mut awaited = self.awaited.get(&job.summary.name).into_iter().flatten();
+            awaited.any(|index| *index < job.summary.count && !running.contains(index))
+        };
+        self.jobs.iter().filter(has_outage).filter_map(describe_shortfall).collect()
     }
 
     /// Requests the move of each job, and describes what is left to wait for.
@@ -280,6 +286,13 @@ impl Affected {
         }
         Ok(())
     }
+}
+
+fn describe_shortfall(job: &Status) -> Option<String> {
+    let Summary { name, healthy, count, .. } = &job.summary;
+    let problem = in_parentheses(job.first_problem());
+    let text = format!("job {name} has {healthy} of {count} instances healthy{problem}");
+    (*healthy < *count as usize).then(|| plain(&text))
 }
 
 /// Returns a problem as the end of a message.

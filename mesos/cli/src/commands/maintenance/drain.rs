@@ -11,13 +11,13 @@ use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, DrainState, DurationInfo};
 
 use super::lock::DrainLock;
-use super::protection::{check_and_lock, check_jobs, move_tasks, preview, report_shortfalls};
+use super::protection::{check_and_lock, check_jobs, move_tasks, preview};
 use super::{absent, nanoseconds};
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
 use crate::commands::agent_name::{agents, find, unregistered};
-use crate::commands::job::JobSearch;
+use crate::commands::job::{JobSearch, Reactivated};
 use crate::commands::list;
 use crate::output::{note, plain, print};
 
@@ -92,11 +92,13 @@ async fn prepare(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Resu
     absent::await_reregistration(master, agents, args.migrate_timeout).await?;
     check_jobs(&jobs, args).await?;
     send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
-    let shortfalls = move_tasks(master, &jobs, args).await.context(
-        "the agents are deactivated but not drained; repeat the command, omit --migrate to drain them at once, or run \
-         'mesos maintenance reactivate'",
-    )?;
-    report_shortfalls(master, agents, &shortfalls).await?;
+    match move_tasks(master, &jobs, args).await {
+        Err(error) if error.is::<Reactivated>() => return Err(error),
+        moved => moved.context(
+            "the agents are deactivated but not drained; repeat the command, omit --migrate to drain them at once, or \
+             run 'mesos maintenance reactivate'",
+        )?,
+    }
     check_and_lock(master, &jobs, args).await.context("the agents are deactivated but not drained")
 }
 

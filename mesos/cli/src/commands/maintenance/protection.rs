@@ -12,8 +12,8 @@ use super::absent;
 use super::lock::DrainLock;
 use crate::api::{Api, NotFound};
 use crate::args::maintenance::Drain;
-use crate::commands::agent_name::{agents, unregistered};
-use crate::commands::job::{JobSearch, Shortfall, job_frameworks};
+use crate::commands::agent_name::unregistered;
+use crate::commands::job::{JobSearch, job_frameworks};
 use crate::output::{line, note, plain, print, table};
 
 /// Leaves time to begin the drain before the lock expires.
@@ -129,12 +129,8 @@ fn check(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> an
 }
 
 /// Moves the tasks off the deactivated agents. It searches again after each wait, during which an agent can return
-/// with more tasks. Returns the services that are left with too few healthy instances.
-pub(super) async fn move_tasks(
-    master: &Api,
-    jobs: &JobSearch<'_>,
-    args: &Drain,
-) -> anyhow::Result<Vec<Shortfall>> {
+/// with more tasks. It does not wait for an instance that was already broken, and only warns about its service.
+pub(super) async fn move_tasks(master: &Api, jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
     let began = Instant::now();
     let mut shortfalls = Vec::new();
     // More tasks may have been launched until the deactivation.
@@ -152,35 +148,15 @@ pub(super) async fn move_tasks(
             }
             requested?;
         }
-        let has_waited = affected.migrate(began, args.migrate_timeout).await?;
+        let has_waited = affected.migrate(master, began, args.migrate_timeout).await?;
         if !has_waited {
             break;
         }
         shortfalls.extend(affected.shortfalls());
         found = jobs.with_tasks().await?;
     }
-    Ok(shortfalls)
-}
-
-/// A migration does not wait for an instance that was already broken, so this only warns. A reactivation also ends the
-/// wait for one that has worked, and the drain must not go on then.
-pub(super) async fn report_shortfalls(
-    master: &Api,
-    drained: &[AgentId],
-    shortfalls: &[Shortfall],
-) -> anyhow::Result<()> {
-    let awaited: Vec<_> = shortfalls.iter().filter(|it| it.was_awaited).map(|it| it.text.as_str()).collect();
-    if !awaited.is_empty() {
-        let active = agents(master).await?.into_iter().filter(|agent| !agent.deactivated());
-        if let Some(id) = active.filter_map(|agent| agent.agent_info.id).find(|id| drained.contains(id)) {
-            bail!(
-                "nothing was drained, because agent '{id}' was reactivated, and {}",
-                awaited.join(", and ")
-            );
-        }
-    }
-    for shortfall in shortfalls {
-        note(&format!("warning: {}", shortfall.text));
+    for text in shortfalls {
+        note(&format!("warning: {text}"));
     }
     Ok(())
 }
