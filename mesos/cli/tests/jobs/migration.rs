@@ -352,6 +352,45 @@ fn migration_does_not_begin_while_another_drain_holds_the_lock() {
 }
 
 #[test]
+fn migration_spares_a_task_that_starts_during_its_last_wait_for_the_lock() {
+    let setup = Setup::new(2);
+    setup.start_job(&[&PAIR[..], &["role = 'db'", "volumes = [{ path = 'data', size = 8 }]"]].concat());
+    let shell = setup.shell();
+    let lock = |query: &str| request(shell.master, "POST", &format!("/drain-lock{query}"), &[], b"");
+    let file = shell.scratch.file("may-run", "");
+    write(
+        &shell,
+        "report",
+        &[&format!("command = 'while test -e {file}; do sleep 0.1; done'"), "kind = 'batch'"],
+    );
+    shell.output(&format!("job apply report.toml --detach{}", setup.option));
+    let running = |job: &str, field| super::running(&shell, &format!("{job}{}", setup.option), field);
+    let agent = until("the batch task", || running("report", "agent_id").pop());
+    let mut drain = Daemon::spawn(shell.scratch, "drain", shell.command(&setup.drain(&agent)));
+    until("the migration", || drain.log().contains("of its tasks to end").then_some(()));
+    let browser = Browser::start();
+    if let Some(browser) = &browser {
+        super::webui::open_drain_dialog(browser, &setup.cluster, &agent);
+        browser.shows("left to finish first");
+        browser.run("document.querySelector('dialog [type=submit]').click()");
+        browser.shows("Keep this dialog open");
+    }
+
+    let token = lock("").json()["token"].take();
+    std::fs::remove_file(file).unwrap();
+    until("the wait", || drain.log().contains("waiting for another drain").then_some(()));
+    browser.iter().for_each(|browser| browser.shows("Waiting for another drain"));
+    shell.output(&format!("maintenance reactivate {agent}"));
+    write(&shell, "late", &[SERVICE, "count = 2", "placement.max_per_agent = 1"]);
+    shell.output(&format!("job apply late.toml{}", setup.option));
+    let tasks = running("late", "task_id");
+    lock(&format!("?release={token}"));
+    assert!(!drain.wait().success() && drain.log().contains("job late has a task"), "{}", drain.log());
+    browser.iter().for_each(|browser| browser.shows("because the agent was reactivated"));
+    assert_eq!(running("late", "task_id"), tasks);
+}
+
+#[test]
 fn update_does_not_stop_a_task_on_which_a_drain_has_just_counted() {
     let setup = Setup::new(2);
     let agent = setup.start_job(&[&PAIR[..], &["update.stop_first = true"]].concat());

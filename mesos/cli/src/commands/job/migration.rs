@@ -107,6 +107,11 @@ impl Affected {
         self.rows_left(job).filter(|row| !job.spec.kind.is_service() || job.can_move(row)).count()
     }
 
+    /// Returns a job that has a task which a migration would move or wait for.
+    pub(crate) fn first_unmoved(&self) -> Option<&str> {
+        self.jobs.iter().find(|job| self.tasks_to_await(job) > 0).map(|job| job.summary.name.as_str())
+    }
+
     /// Returns the jobs that wait for an unreachable task on the agents. [`effects`](Self::effects) omits such tasks.
     pub(crate) fn with_unreachable_tasks(&self) -> impl Iterator<Item = &str> {
         let reachable = |job: &Status| job.drain_effect(&self.agents).map_or(0, |effect| effect.tasks);

@@ -72,10 +72,8 @@ pub(super) async fn check_and_lock(
     let lock = acquire_lock(master, jobs).await?;
     // The wait has outdated the first check, even if it ended without the lock.
     let checked = async {
-        let searched = timeout(LOCKED_CHECK_TIME_MAX, interruptions(jobs)).await;
-        let (found, _) =
-            searched.context("nothing was drained, because the last check of the jobs timed out")??;
-        check(jobs, found, args)
+        let checked = timeout(LOCKED_CHECK_TIME_MAX, check_again(jobs, args)).await;
+        checked.context("nothing was drained, because the last check of the jobs timed out")?
     };
     if let Err(error) = checked.await {
         if let Some(lock) = lock {
@@ -84,6 +82,15 @@ pub(super) async fn check_and_lock(
         return Err(error);
     }
     Ok(lock)
+}
+
+/// During the wait for the lock, an agent can return with tasks, or get new ones after a reactivation.
+async fn check_again(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
+    let Some(mut affected) = jobs.with_tasks().await? else { return Ok(()) };
+    if let Some(job) = affected.first_unmoved().filter(|_| args.migrate) {
+        bail!("nothing was drained, because job {} has a task on the agents again", plain(job));
+    }
+    check(jobs, affected.interruptions().await?, args)
 }
 
 /// Returns `None` if the drain goes on without the lock.

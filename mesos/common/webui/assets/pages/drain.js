@@ -83,6 +83,11 @@ export async function askToDrain(agent) {
     const checkAndDrain = async () => {
       const began = Date.now();
       await check(Boolean(migrate), false);
+      if (migrate) {
+        await requireDeactivated(agent, report);
+        const late = verdict.effects.find((effect) => effect.migration !== 'stays');
+        if (late) throw new Error(`Nothing was drained, because ${late.job} has a task on the agent again.`);
+      }
       if (Date.now() - began > LOCKED_CHECK_MS_MAX) throw new Error('Nothing was drained, because the last check of the jobs timed out.');
       if (!effects.isConnected) throw new Error('The drain was canceled.');
       await drain();
@@ -118,10 +123,7 @@ async function moveJobs(agent, report, isWanted) {
     const { effects, moves, checked, unchecked } = await verdictOf(agent);
     // This follows the verdict, so that a task which has started on the reactivated agent is not moved. Without a verdict,
     // the master may be down.
-    if (checked.length > 0 && await isReactivated(agent)) {
-      report('');
-      throw new Error('Nothing was drained, because the agent was reactivated. Moves that have begun continue.');
-    }
+    if (checked.length > 0) await requireDeactivated(agent, report);
     const left = effects.filter((effect) => effect.migration !== 'stays');
     const onTheWay = moves.filter((move) => !left.some(({ job }) => job === move.job));
     const names = [
@@ -137,20 +139,23 @@ async function moveJobs(agent, report, isWanted) {
     const request = async () => {
       if (isWanted()) await requestMoves(agent, moving);
     };
+    const checkAndRequest = () => requireDeactivated(agent, report).then(request);
     // A move can stop a task on which another drain has just counted. Repeating the request covers a task that was
     // launched just before the deactivation.
-    await (hasRequested || moving.length === 0 ? request() : withDrainLock(request, report));
+    await (hasRequested || moving.length === 0 ? request() : withDrainLock(checkAndRequest, report));
     hasRequested ||= moving.length > 0;
     await new Promise((resolve) => { setTimeout(resolve, 1000); });
   }
   return false;
 }
 
-/** @type {(agent: Agent) => Promise<boolean>} */
-async function isReactivated(agent) {
+/** @type {(agent: Agent, report: (text: string) => void) => Promise<void>} */
+async function requireDeactivated(agent, report) {
   /** @type {{slaves: {deactivated?: boolean}[]}} */
   const { slaves } = await get('slaves', { slave_id: agent.id, fields: 'id,deactivated' });
-  return slaves.some(({ deactivated }) => !deactivated);
+  if (slaves.every(({ deactivated }) => deactivated)) return;
+  report('');
+  throw new Error('Nothing was drained, because the agent was reactivated. Moves that have begun continue.');
 }
 
 /** @type {(agent: Agent, effects: Effect[]) => Promise<void>} */
