@@ -195,6 +195,8 @@ impl Scheduler {
             self.inventory.want(Scope::Everything);
         }
         self.subscription.retry_role(&job.spec().role);
+        // A change without an effect must not cancel the step that an event has just made due.
+        job.due = job.due.min(self.agenda.due_of(name));
         self.agenda.record(name, job);
         Ok(Rollout { run, ..job.header.rollout.clone() })
     }

@@ -1,9 +1,9 @@
 //! Updates while a drain is between its last check and its kills.
 
 use mesos_jobs::view::{InstanceState, JobState};
-use mesos_jobs::{Change, RolloutState};
+use mesos_jobs::{Change, Effect, RolloutState};
 
-use crate::harness::Harness;
+use crate::harness::{Condition, Harness};
 
 const VOLUME: &str = "role = 'db'; volumes = [{ path = 'data', size = 10 }]";
 
@@ -99,4 +99,26 @@ fn lock_counts_as_held_while_it_cannot_be_read() {
         harness.run(20);
         assert_eq!((harness.summary().rollout.state, harness.tasks().len()), (RolloutState::Succeeded, 1));
     }
+}
+
+#[test]
+fn move_begins_if_its_request_is_repeated_just_as_the_release_is_read() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.set("b", Condition::Deactivated).apply("command = 'a'; update.min_healthy = 1").run(90);
+    harness.set("a", Condition::Deactivated).set("b", Condition::Normal);
+    let migrate = || Change::Migrate { agents: vec!["a".to_owned()] };
+    check_under_lock(&mut harness);
+    harness.change(migrate()).run(5);
+    assert_eq!(harness.placement(), "a");
+
+    harness.cluster.is_drain_locked = false;
+    let now = harness.now();
+    let effects = harness.scheduler.advance(now).effects;
+    let [Effect::ReadInventory(scope)] = effects[..] else { panic!("{effects:?}") };
+    harness.cluster.send_inventory(scope);
+    for event in harness.cluster.events.drain(..) {
+        harness.scheduler.handle(event, now);
+    }
+    harness.change(migrate()).run(30);
+    assert_eq!(harness.placement(), "b");
 }

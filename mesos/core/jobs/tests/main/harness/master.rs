@@ -561,7 +561,7 @@ impl Model {
         }
     }
 
-    pub(super) fn send_inventory(&mut self, scope: Scope) {
+    pub(crate) fn send_inventory(&mut self, scope: Scope) {
         self.inventory_requests.push(scope);
         let response = if self.is_down || self.fails_inventory {
             Err(InventoryError::Unavailable("no master".to_owned()))
