@@ -47,8 +47,8 @@ const READ_BYTES: usize = 64 << 10;
 /// A larger body is not copied; it shares the read buffer and keeps it allocated.
 const COPIED_BYTES_MAX: usize = 8 << 10;
 
-/// The maximum number of buffered bytes handed to the HTTP server, which does not count them against the
-/// memory budget until it has read them.
+/// The maximum size of a buffered body or first chunk that is handed to the HTTP server, which does not count it
+/// against the memory budget until it has read it. Less than one read of further input can follow it.
 const PUSHBACK_BYTES_MAX: usize = 128 << 10;
 
 /// The maximum buffer space reserved in advance for a body, regardless of its declared length.
@@ -108,6 +108,8 @@ enum Remainder {
     /// A message from this node, which is not the node that sent the previous message, if any.
     Of(SocketAddr),
     Other,
+    /// A message that is invalid for this reason, and too large to hand to the HTTP server.
+    Invalid(&'static str),
     /// A message that the service has not accepted.
     Unaccepted,
     Offer(String),
@@ -166,10 +168,7 @@ impl Messages {
                     Ok(()) => continue,
                     Err(reason) => return Ok(End::Rejected(StatusCode::FORBIDDEN, reason)),
                 },
-                Remainder::Other if self.share.is_held() && self.buffer.len() > PUSHBACK_BYTES_MAX => {
-                    let reason = "chunk is too large for a message with multiple chunks";
-                    return Ok(End::Rejected(StatusCode::BAD_REQUEST, reason));
-                }
+                Remainder::Invalid(reason) => return Ok(End::Rejected(StatusCode::BAD_REQUEST, reason)),
                 Remainder::Other => return Ok(End::Other),
                 Remainder::Offer(offer) => return Ok(End::Offer(offer)),
             }
@@ -206,6 +205,9 @@ impl Messages {
             let (body, end) = match self.head.find(bytes, &self.receiver.server.limits) {
                 Found::Message { body, end } => (body, end),
                 Found::Part(part) => break Remainder::Part(part),
+                Found::LargeFirstChunk => {
+                    break Remainder::Invalid("chunk is too large for a message with multiple chunks");
+                }
                 Found::Other => break Remainder::Other,
             };
             match &self.mode {
@@ -226,6 +228,9 @@ impl Messages {
             let other_node = self.sender.update(&self.head.from, self.receiver.address);
             if self.receiver.server.limits.require_peer_address_ip_match && !self.sender.is_from_peer() {
                 if matches!(self.mode, Mode::Responses) {
+                    if body.len() > PUSHBACK_BYTES_MAX {
+                        break Remainder::Invalid("UPID IP address validation failed");
+                    }
                     break Remainder::Other; // The HTTP server rejects it with an explanation.
                 }
                 debug!(

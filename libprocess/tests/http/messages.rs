@@ -94,15 +94,58 @@ async fn large_body_arrives_intact_with_content_length_or_chunked() {
     assert_eq!(messages[3].body, "end");
 }
 
+/// The documented limit for the first of several chunks.
+const FIRST_CHUNK_BYTES_MAX: usize = 128 << 10;
+
+/// Returns a message whose body is two chunks of `chunk_bytes` each.
+fn message_in_two_chunks(chunk_bytes: usize) -> String {
+    let head =
+        format!("POST /master/m HTTP/1.1\r\nLibprocess-From: {FROM}\r\nTransfer-Encoding: chunked\r\n\r\n");
+    let chunk = format!("{chunk_bytes:x}\r\n{}\r\n", "y".repeat(chunk_bytes));
+    format!("{head}{chunk}{chunk}0\r\n\r\n")
+}
+
+/// The read that completes the first chunk also returns a part of the second, which must not count.
+#[tokio::test]
+async fn first_chunk_within_the_limit_is_accepted_wherever_a_read_ends() {
+    for chunk_bytes in [70_000, 100_000, FIRST_CHUNK_BYTES_MAX] {
+        for cut in [1, chunk_bytes / 2, chunk_bytes] {
+            let server = Server::start().await;
+            let mut raw = server.raw().await;
+            let message = message_in_two_chunks(chunk_bytes);
+            let (start, rest) = message.split_at(cut);
+            raw.send(start).await;
+            // A round trip on another connection gives the server time to read the start.
+            server.raw().await.assert_kept_open().await;
+            raw.send(rest).await;
+            assert_eq!(codes(&mut raw, 1).await, [202], "chunks of {chunk_bytes} bytes, cut at {cut}");
+            assert!(server.delivered(1).await[0].body == "y".repeat(2 * chunk_bytes));
+        }
+    }
+}
+
 /// The chunk has already been read whole, and handing it to hyper would count it against the budget twice.
 #[tokio::test]
 async fn very_large_chunk_must_be_the_only_one() {
     let server = Server::start().await;
-    let mut raw = server.raw().await;
-    let head =
-        format!("POST /master/m HTTP/1.1\r\nLibprocess-From: {FROM}\r\nTransfer-Encoding: chunked\r\n\r\n");
-    raw.send(format!("{head}{:x}\r\n{}\r\n1\r\nx\r\n0\r\n\r\n", 1 << 20, "y".repeat(1 << 20))).await;
-    assert_eq!(raw.read_response().await.0.status, "400 Bad Request");
+    for chunk_bytes in [FIRST_CHUNK_BYTES_MAX + 1, 1 << 20] {
+        let (head, body) = server.raw().await.ask(message_in_two_chunks(chunk_bytes)).await;
+        assert_eq!(head.status, "400 Bad Request");
+        assert_eq!(body, b"chunk is too large for a message with multiple chunks");
+    }
+}
+
+#[tokio::test]
+async fn message_of_any_size_from_another_address_is_rejected_for_that_reason() {
+    let server = Server::with(limits(|limits| limits.require_peer_address_ip_match = true)).await;
+    for body_bytes in [1, 100_000, 1 << 20] {
+        let message = encode_message("me(1)@192.0.2.1:5051", "master", "m", &vec![0; body_bytes]);
+        let (head, body) = server.raw().await.ask(message).await;
+        let reason = String::from_utf8(body).unwrap();
+        assert_eq!(head.status, "400 Bad Request");
+        assert!(reason.starts_with("UPID IP address validation failed"), "{body_bytes} bytes: {reason}");
+    }
+    assert_eq!(server.delivered(0).await, []);
 }
 
 #[tokio::test]

@@ -19,7 +19,9 @@ pub(crate) fn head(bytes: &[u8]) {
                 assert!(body.start <= body.end && body.end <= end && end <= length);
                 assert_eq!(part, whole, "the message that was complete at {length} changed");
             }
-            Found::Other => assert_eq!(part, whole, "input that was rejected at {length} was later accepted"),
+            Found::LargeFirstChunk | Found::Other => {
+                assert_eq!(part, whole, "input that was rejected at {length} was later accepted");
+            }
             Found::Part(Part::Body { bytes_min, .. }) => {
                 assert!(bytes_min > length, "waiting for bytes that have already arrived at {length}")
             }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use httparse::{Header, Status};
 
-use super::message;
+use super::{PUSHBACK_BYTES_MAX, message};
 use crate::http::Limits;
 use crate::trace::{TRACEPARENT, TraceContext};
 
@@ -59,6 +59,8 @@ pub(super) enum Found {
     Message { body: Range<usize>, end: usize },
     /// A prefix of a possible message.
     Part(Part),
+    /// A chunk that is not the only one of its message, and is too large to hand to the HTTP server.
+    LargeFirstChunk,
     /// Anything else: a request, or a message with framing or compression that nodes do not use.
     Other,
 }
@@ -280,7 +282,7 @@ fn found(bytes: &[u8], head_bytes: usize, start: usize, length: usize, end_bytes
     let end = body.end.saturating_add(end_bytes);
     let behind = bytes.get(body.end..).unwrap_or_default();
     if end_bytes > 0 && !matches_prefix(behind, BODY_END) {
-        return Found::Other;
+        return if length > PUSHBACK_BYTES_MAX { Found::LargeFirstChunk } else { Found::Other };
     }
     if bytes.len() < end {
         return Found::Part(Part::Body { head_bytes, bytes_min: end });

@@ -48,6 +48,9 @@ pub struct Limits {
     pub request_bytes_max: usize,
     /// The maximum size of a message body, both compressed and decompressed. Larger bodies are rejected with
     /// 413.
+    ///
+    /// Nodes send a body as a single chunk. If a body has several chunks, the first should have at most 128 KiB: a
+    /// larger one is rejected with 400 on a connection that has carried only messages as nodes send them.
     pub message_bytes_max: usize,
     /// The memory budget for the bodies of all connections, while they are being received, decompressed or
     /// handled.
