@@ -79,6 +79,7 @@ mod purged;
 mod quota;
 mod reconciliation;
 mod recovery;
+mod returning;
 mod rivals;
 mod rollout;
 mod room;

@@ -10,6 +10,7 @@ use crate::header::Goal;
 use crate::instance::{Key, MissingTask, Outcome, Wait};
 use crate::job::Job;
 use crate::run::Run;
+use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::{Presence, Task};
 use crate::update::{Cause, Verdict};
@@ -104,6 +105,19 @@ impl Job {
         }
     }
 
+    /// Returns whether a missing task is to be kept at its return only if the agent of its replacement is disconnected.
+    /// One that has volumes or must run alone cannot stay beside a replacement that may be alive.
+    pub(crate) fn return_depends_on_connections(&self, key: Key, id: &str) -> bool {
+        let Some(instance) = self.instances.get(&key) else { return false };
+        let Some(missing) = instance.missing.iter().find(|missing| missing.task.id == id) else {
+            return false;
+        };
+        let spec = &self.version_of(key).spec;
+        let has_volumes = spec.is_stateful() || !missing.task.volumes.is_empty();
+        let is_exclusive = has_volumes || self.must_run_alone(&missing.task, spec);
+        spec.kind == Kind::Service && !is_exclusive && instance.is_serving()
+    }
+
     /// Handles a status if its task is missing. Returns `None` if the status must be handled as that of a live task,
     /// which the task may have just become again.
     pub(crate) fn update_missing_task(
@@ -115,6 +129,7 @@ impl Job {
         let is_wanted = self.is_service() || self.header.run(key.run).is_some_and(Run::is_active);
         let is_service = self.is_service();
         let revision = self.version_of(key).revision;
+        let depends_on_connections = self.return_depends_on_connections(key, &status.task_id.value);
         let instance = self.instances.get_mut(&key)?;
         let position = instance.missing.iter().position(|missing| missing.task.id == status.task_id.value)?;
         let presence = Presence::of(status);
@@ -128,8 +143,9 @@ impl Job {
             && replace_after.is_some()
             && task.is_current(revision)
             && !instance.tasks.iter().any(|other| other.is_current(revision));
-        let is_superseded =
-            instance.is_serving() && !is_awaited_successor || instance.outcome == Some(Outcome::Succeeded);
+        let is_replacement_in_doubt = depends_on_connections && !instance.is_seen_serving();
+        let is_replaced = instance.is_serving() && !is_awaited_successor && !is_replacement_in_doubt;
+        let is_superseded = is_replaced || instance.outcome == Some(Outcome::Succeeded);
         if presence == Presence::Live && (is_superseded || !is_wanted) {
             return Some(Verdict::Kill);
         }
@@ -151,7 +167,9 @@ impl Job {
         task.since = now;
         // The master has forgotten the kills of the unreachable agent.
         task.pending_kills.clear();
-        let position = if is_awaited_successor { instance.tasks.len() } else { 0 };
+        // The first of two duplicates is kept, which is to be the replacement if it turns out to be alive.
+        let is_last = is_awaited_successor || is_replacement_in_doubt && task.is_current(revision);
+        let position = if is_last { instance.tasks.len() } else { 0 };
         instance.edit().tasks.insert(position, task);
         None
     }

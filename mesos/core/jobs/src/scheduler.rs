@@ -28,6 +28,7 @@ use crate::purged::Purged;
 use crate::quota::Charge;
 use crate::reconciliation::Reconciliation;
 use crate::recovery::Verification;
+use crate::returning::ReturningTasks;
 use crate::room::HeldRoom;
 use crate::spec::Spec;
 use crate::state::{Entry, Record, State};
@@ -141,6 +142,7 @@ pub struct Scheduler {
     /// A serial number beyond those of all tasks from before the takeover, even if the log is behind.
     pub(crate) first_serial: u64,
     pub(crate) reconciliation: Reconciliation,
+    pub(crate) returning_tasks: ReturningTasks,
     /// The inherited tasks that no job has adopted, by job name and serial number.
     pub(crate) unclaimed: BTreeMap<String, BTreeMap<u64, Found>>,
     /// The endpoints that have been sent to executors and are still current, by job.
@@ -219,6 +221,7 @@ impl Scheduler {
             inventory,
             verification: Verification::Pending,
             reconciliation: Reconciliation::default(),
+            returning_tasks: ReturningTasks::new(),
             unclaimed: BTreeMap::new(),
             encoded_endpoints: BTreeMap::new(),
             held_rooms: BTreeMap::new(),
@@ -251,7 +254,7 @@ impl Scheduler {
                     self.evict(offer, now);
                 }
             }
-            Event::Update(status) => self.update(*status, now),
+            Event::Update(status) => self.receive_update(*status, now),
             Event::Message(executor, data) => self.receive_report(&executor.value, &data, now),
             Event::Inventory(response) => self.receive_inventory(response, now),
             Event::DeadPorts(report) => self.set_dead_ports(&report, now),
@@ -263,6 +266,7 @@ impl Scheduler {
         self.state.identity.framework_id = Some(id.value);
         self.offers.clear();
         self.offered_agents.clear();
+        self.returning_tasks.clear();
         self.subscription.subscribed();
         self.reconciliation.restart(now);
         self.inventory.forget_error();
@@ -279,7 +283,7 @@ impl Scheduler {
         }
     }
 
-    fn update(&mut self, status: TaskStatus, now: Time) {
+    pub(crate) fn update(&mut self, status: TaskStatus, now: Time) {
         if self.judge(&status, now) == Verdict::Kill && !self.is_held(&status.task_id.value) {
             self.step.kill(status.task_id.clone(), status.agent_id.clone());
         }
@@ -342,6 +346,7 @@ impl Scheduler {
             self.update(status, now);
         }
         self.unclaimed.clear();
+        self.returning_tasks.clear();
         self.must_publish_all = true;
     }
 
@@ -365,6 +370,7 @@ impl Scheduler {
     /// Makes all decisions that are due. Its cost is proportional to the affected jobs, so batch the events.
     pub fn advance(&mut self, now: Time) -> Output {
         self.claim_tasks(now);
+        self.handle_delayed_updates(now);
         let mut step = Step { now, due: Time::MAX, ..take(&mut self.step) };
         step.is_log_verified = self.verification == Verification::Done;
         self.connect(&mut step);

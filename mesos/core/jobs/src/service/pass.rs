@@ -265,7 +265,10 @@ impl Pass {
             if !instance.running_tasks().any(|task| is_outdated(task) && task.is_unreported) {
                 instance.stop_duplicates(is_outdated, step);
             }
-            instance.stop_duplicates(|task| self.is_current(task), step);
+            let is_in_doubt = |task: &Task| self.is_current(task) && task.is_unreported && task.is_serving();
+            if !instance.tasks.iter().any(is_in_doubt) {
+                instance.stop_duplicates(|task| self.is_current(task), step);
+            }
         }
         match decision {
             Decision::Keep => instance.wait = Wait::Nothing,

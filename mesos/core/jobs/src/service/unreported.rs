@@ -26,6 +26,16 @@ impl Task {
 }
 
 impl Instance {
+    /// Marks the tasks whose agents are disconnected. One that is not healthy gets the time of a lapse to recover.
+    pub(crate) fn mark_unreported_tasks(&mut self, inventory: &Inventory, now: Time) {
+        for task in self.tasks_mut() {
+            task.is_unreported = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
+            if task.is_unreported && !task.is_healthy() {
+                task.unreported_at = Some(now);
+            }
+        }
+    }
+
     pub(super) fn has_several_tasks(&self) -> bool {
         self.running_tasks().nth(1).is_some()
     }
@@ -52,17 +62,13 @@ impl Job {
         self.spec().kind == Kind::Service && self.instances.values().any(is_at_stake)
     }
 
-    /// Marks the tasks whose agents are disconnected. One that is not healthy gets the time of a lapse to recover. A system
-    /// job replaces no task on such an agent.
+    /// Marks the tasks whose agents are disconnected. A system job replaces no task on such an agent.
     pub(super) fn mark_unreported_tasks(&mut self, inventory: &Inventory, step: &mut Step) {
         if self.spec().kind != Kind::Service {
             return;
         }
-        for task in self.instances.values_mut().flat_map(|instance| instance.tasks_mut()) {
-            task.is_unreported = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
-            if task.is_unreported && !task.is_healthy() {
-                task.unreported_at = Some(step.now);
-            }
+        for instance in self.instances.values_mut() {
+            instance.mark_unreported_tasks(inventory, step.now);
         }
         if self.awaits_reconnection() || self.must_notice_disconnection(step.now) {
             inventory.poll(POLL_INTERVAL, step);

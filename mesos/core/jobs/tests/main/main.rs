@@ -19,6 +19,7 @@ mod pending_kills;
 mod placement;
 mod provisional;
 mod recovery;
+mod returning;
 mod room;
 mod runs;
 mod services;

@@ -1,0 +1,101 @@
+//! A task returns from an unreachable agent while the agent of its replacement is disconnected.
+
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, RolloutState};
+
+use crate::harness::{Condition, Harness};
+
+/// Returns a service whose task on the unreachable agent a has a healthy replacement on b, and those two tasks.
+fn replaced(lines: &str) -> (Harness, String, String) {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&format!("command = 'one'; {lines}")).run(60);
+    harness.set("a", Condition::Unreachable).run(600);
+    let [original, replacement] = ["a", "b"].map(|agent| harness.cluster.tasks_on(agent).remove(0));
+    assert_eq!(harness.summary().healthy, 1);
+    (harness, original, replacement)
+}
+
+fn return_while_replacement_is_disconnected(harness: &mut Harness) {
+    harness.set("b", Condition::Disconnected).set("a", Condition::Normal).run(60);
+}
+
+#[test]
+fn task_takes_over_if_the_agent_of_its_replacement_becomes_unreachable() {
+    let (mut harness, original, _) = replaced("env.A = 'a'");
+    return_while_replacement_is_disconnected(&mut harness);
+    let fewest_healthy = harness.set("b", Condition::Unreachable).run(120);
+    assert_eq!(harness.cluster.tasks_on("a"), [original]);
+    assert_eq!((fewest_healthy, harness.launches().len(), harness.state()), (1, 2, JobState::Running));
+}
+
+#[test]
+fn task_is_killed_once_the_agent_of_its_replacement_is_back() {
+    for fails_over in [false, true] {
+        let (mut harness, _, replacement) = replaced("env.A = 'a'");
+        return_while_replacement_is_disconnected(&mut harness);
+        if fails_over {
+            harness.fail_over(1).run(10);
+        }
+        assert_eq!(harness.placement(), "a b");
+        harness.set("b", Condition::Normal).run(10);
+        assert_eq!(harness.tasks(), [replacement]);
+    }
+}
+
+#[test]
+fn task_of_an_earlier_version_stays_until_it_has_a_successor_on_a_connected_agent() {
+    for later in [Condition::Normal, Condition::Unreachable] {
+        let (mut harness, original, _) = replaced("env.A = 'a'");
+        harness.apply("command = 'two'").run(120);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+        return_while_replacement_is_disconnected(&mut harness);
+        assert_eq!(harness.cluster.tasks_on("a"), [original.as_str()]);
+        let fewest_healthy = harness.set("b", later).run(120);
+        assert_eq!(fewest_healthy, 1, "{later:?}");
+        assert!(!harness.tasks().contains(&original), "{later:?}");
+    }
+}
+
+#[test]
+fn task_that_must_run_alone_is_killed() {
+    let (mut harness, _, replacement) = replaced("update.stop_first = true");
+    return_while_replacement_is_disconnected(&mut harness);
+    assert_eq!(harness.tasks(), [replacement]);
+}
+
+#[test]
+fn task_is_killed_if_the_agents_cannot_be_read() {
+    let (mut harness, _, replacement) = replaced("env.A = 'a'");
+    harness.cluster.fails_inventory = true;
+    harness.set("a", Condition::Normal).run(1);
+    assert_eq!(harness.tasks(), [replacement]);
+}
+
+#[test]
+fn stopping_the_job_stops_both_tasks() {
+    let (mut harness, ..) = replaced("env.A = 'a'");
+    return_while_replacement_is_disconnected(&mut harness);
+    harness.change(Change::Stop { purge: false }).run(10);
+    assert_eq!(harness.cluster.tasks_on("a").len(), 0);
+    harness.set("b", Condition::Normal).run(10);
+    assert_eq!((harness.tasks().len(), harness.state()), (0, JobState::Stopped));
+}
+
+#[test]
+fn task_is_not_forgotten_if_a_stop_or_a_failover_precedes_the_list_of_agents() {
+    for stops in [true, false] {
+        let (mut harness, ..) = replaced("env.A = 'a'");
+        harness.set("a", Condition::Normal);
+        let now = harness.now();
+        while let Some(event) = harness.cluster.events.pop_front() {
+            harness.scheduler.handle(event, now);
+        }
+        if stops {
+            harness.change(Change::Stop { purge: false });
+        } else {
+            harness.fail_over(0);
+        }
+        harness.run(10);
+        assert_eq!(harness.tasks().len(), usize::from(!stops));
+    }
+}
