@@ -25,6 +25,8 @@ const REQUEST_INTERVAL: Duration = Duration::from_millis(250);
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The age at which an instance that still waits asks for the agents again.
 const AGE_MAX: Duration = Duration::from_secs(30);
+/// How long the executors of a restarted agent may need to report what has happened during its absence.
+const CATCH_UP_TIME: Duration = Duration::from_secs(5);
 
 /// The parts of the inventory to request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -106,6 +108,8 @@ pub(crate) struct Inventory {
     absent_agents: BTreeMap<String, AbsentAgent>,
     /// The agents that are disconnected or expected. A master without a directory does not tell them from deactivated ones.
     out_of_contact: BTreeSet<String>,
+    /// When each agent was last found out of contact, if that was a moment before the latest request.
+    last_out_of_contact: BTreeMap<String, Time>,
     /// The agents that are deactivated but not drained, whether or not they are registered.
     awaiting_drain: BTreeSet<String>,
     /// The features of the registered agents, as far as the master knows them. `None` if it does not list features.
@@ -206,6 +210,8 @@ impl Inventory {
         if let Some(directory) = directory {
             self.record_directory(directory);
         }
+        self.last_out_of_contact.retain(|_, time| requested_at < *time + CATCH_UP_TIME);
+        self.last_out_of_contact.extend(self.out_of_contact.iter().map(|id| (id.clone(), requested_at)));
         for info in response.recovered_agents {
             let expected = AbsentAgent { state: State::Expected, hostname: info.hostname, since: None };
             self.absent_agents.insert(info.id.unwrap_or_default().value, expected);
@@ -414,6 +420,11 @@ impl Inventory {
     /// Returns whether an agent may have status updates that it cannot send at the moment.
     pub(crate) fn may_withhold_updates(&self, id: &str) -> bool {
         self.out_of_contact.contains(id) && !self.is_unsupported()
+    }
+
+    /// Returns whether an agent was out of contact so recently that its status updates may still be on their way.
+    pub(crate) fn may_be_catching_up(&self, id: &str, now: Time) -> bool {
+        self.last_out_of_contact.get(id).is_some_and(|time| now < *time + CATCH_UP_TIME)
     }
 
     /// Returns whether an agent is disconnected, and the master has not given it up yet.

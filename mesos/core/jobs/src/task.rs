@@ -118,6 +118,7 @@ pub(crate) struct Task {
     #[serde(skip)]
     pub(crate) lapsed_at: Option<Time>,
     /// Whether it is a service's task that is not stopping, and its agent was disconnected when the agents were last read.
+    /// For a healthy task, it stays set until the agent has had time to report after its return.
     #[serde(skip)]
     pub(crate) is_unreported: bool,
     /// When its agent was last found disconnected, if it was not healthy then.

@@ -1,5 +1,6 @@
 //! A task returns from an unreachable agent while the agent of its replacement is disconnected.
 
+use mesos_api::v1::TaskState;
 use mesos_jobs::view::JobState;
 use mesos_jobs::{Change, RolloutState};
 
@@ -39,6 +40,22 @@ fn task_is_killed_once_the_agent_of_its_replacement_is_back() {
         assert_eq!(harness.placement(), "a b");
         harness.set("b", Condition::Normal).run(10);
         assert_eq!(harness.tasks(), [replacement]);
+    }
+}
+
+#[test]
+fn task_stays_if_the_end_of_its_replacement_is_reported_a_moment_after_the_reconnection() {
+    for is_outdated in [false, true] {
+        let (mut harness, original, _) = replaced("env.A = 'a'");
+        if is_outdated {
+            harness.apply("command = 'two'").run(120);
+        }
+        let replacement = harness.cluster.tasks_on("b").remove(0);
+        return_while_replacement_is_disconnected(&mut harness);
+        harness.set("b", Condition::Normal).run(3);
+        let fewest_healthy = harness.end_task(&replacement, TaskState::TaskFailed).run(3);
+        assert!(harness.tasks().contains(&original), "outdated: {is_outdated}");
+        assert_eq!(fewest_healthy, 1);
     }
 }
 
