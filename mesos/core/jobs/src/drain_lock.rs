@@ -15,7 +15,7 @@ use crate::spec::Kind;
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 impl Job {
-    fn limits_drains(&self) -> bool {
+    pub(crate) fn limits_drains(&self) -> bool {
         self.spec().kind == Kind::Service && self.spec().update.min_healthy.is_some() && self.count() > 0
     }
 

@@ -8,6 +8,7 @@ use stout::Time;
 use super::{InstanceState, InstanceStatus, Status, Summary};
 use crate::admission::Permission;
 use crate::instance::Instance;
+use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
 use crate::spec::Kind;
@@ -167,6 +168,29 @@ impl Job {
             }
         }
     }
+
+    /// Marks the running tasks on other agents as unreachable if they may have died unseen. Returns whether there is one.
+    fn discount_disconnected(
+        &self,
+        status: &mut Status,
+        agents: &[String],
+        inventory: &Inventory,
+        now: Time,
+    ) -> bool {
+        // The agents are read before a verdict only for a job with a limit. Otherwise their list may be old.
+        let is_in_doubt = |agent: &str| {
+            self.limits_drains() && inventory.may_withhold_updates(agent)
+                || inventory.may_be_catching_up(agent, now)
+        };
+        let mut has_discounted = false;
+        for row in status.instances.iter_mut().filter(|row| !row.is_on(agents)) {
+            if row.state == InstanceState::Running && row.agent_id.as_deref().is_some_and(is_in_doubt) {
+                row.state = InstanceState::Unreachable;
+                has_discounted = true;
+            }
+        }
+        has_discounted
+    }
 }
 
 impl Scheduler {
@@ -183,7 +207,13 @@ impl Scheduler {
             }
             let Ok(mut status) = self.status(&job.spec().name, visible, now) else { continue };
             job.anticipate_stops(&mut status, agents);
-            verdict.interruptions.extend(status.interruption(agents));
+            let has_discounted = job.discount_disconnected(&mut status, agents, &self.inventory, now);
+            if let Some(mut interruption) = status.interruption(agents) {
+                if has_discounted {
+                    interruption.message += " (a task on a disconnected agent does not count)";
+                }
+                verdict.interruptions.push(interruption);
+            }
             verdict.effects.extend(status.drain_effect(agents));
             if !indices.is_empty() {
                 let problem = status.first_problem();

@@ -122,3 +122,21 @@ fn move_begins_if_its_request_is_repeated_just_as_the_release_is_read() {
     harness.change(migrate()).run(30);
     assert_eq!(harness.placement(), "b");
 }
+
+#[test]
+fn drain_does_not_count_on_a_task_whose_agent_is_disconnected() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply("command = 'a'; count = 2; placement.max_per_agent = 1; update.min_healthy = 1").run(60);
+    let drained = ["a".to_owned()];
+    let refusals = |harness: &mut Harness| {
+        harness.prepare_drain(&drained).run(1);
+        let found = harness.scheduler.drain_verdict(&drained, &|_| true, harness.now()).interruptions;
+        Vec::from_iter(found.into_iter().filter(|it| it.breaks_min_healthy).map(|it| it.message))
+    };
+    let refusal = "job job would have 0 of 2 instances healthy, but its min_healthy is 1 (a task on a \
+                   disconnected agent does not count)";
+    assert_eq!(refusals(harness.set("b", Condition::Disconnected)), [refusal]);
+    assert_eq!(refusals(harness.set("b", Condition::Normal)), [refusal]);
+    harness.run(5);
+    assert!(refusals(&mut harness).is_empty());
+}
