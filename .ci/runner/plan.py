@@ -7,6 +7,7 @@ PACKAGES = (*TOOLS, "packages")
 FETCHED = (*PACKAGES, "fetch")
 INSTALLED = (*PACKAGES, "python-clients")
 BUILT = (*INSTALLED, "test-build")
+BUILT_WITH_IMAGES = (*BUILT, "stack-images")
 
 # Keeps other feature variants out of target/debug, and avoids a second build of OpenSSL.
 SEPARATE_TARGET = "CARGO_TARGET_DIR=target/check OPENSSL_NO_VENDOR=1"
@@ -30,9 +31,10 @@ FIRST_COMMAND = Step("first-command", ".ci/readme first-command", Kind.BUILD, TO
 
 GATE = [
     # The steps that mostly wait come first, while the idle steps still have work.
-    Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
-    Step("stack", ".ci/stack", Kind.ISOLATED, (*BUILT, "stack-images"), timeout_minutes=20),
+    Step("stack-default", ".ci/stack default", Kind.ISOLATED, BUILT_WITH_IMAGES, timeout_minutes=15),
+    Step("stack-secure", ".ci/stack secure", Kind.ISOLATED, BUILT_WITH_IMAGES, timeout_minutes=15),
     Step("stack-network", ".ci/stack-network", Kind.ISOLATED, BUILT, timeout_minutes=10),
+    Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
     Step("runner", f"{UNIT_TESTS} .ci/runner", timeout_minutes=5),
     Step("compat-interface", ".ci/compat interface", needs=BUILT, timeout_minutes=20),

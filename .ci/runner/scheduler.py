@@ -14,8 +14,8 @@ from .step import Kind, Result, Status, Step
 POLL_SECONDS = 0.05
 # The second step fills the serial phases of the first. Each one takes about 1.5% of a busy machine.
 IDLE_STEPS_MAX = 2
-# These steps have deadlines, so each one gets a core.
-ISOLATED_STEPS_MAX = 2
+# These steps have deadlines. Each one takes about a tenth of a core, but more while its cluster starts.
+ISOLATED_STEPS_MAX = 3
 
 
 def may_start(kind: Kind, running: Sequence[Kind]) -> bool:

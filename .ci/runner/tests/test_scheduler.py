@@ -66,12 +66,13 @@ class SchedulerTest(unittest.TestCase):
             self.assertEqual(may_start(kind, [Kind.EXCLUSIVE]), kind is Kind.IDLE)
             self.assertEqual(may_start(Kind.EXCLUSIVE, [kind]), kind is Kind.IDLE)
 
-    def test_isolated_steps_run_in_pairs_and_beside_idle_steps(self) -> None:
+    def test_isolated_steps_run_three_at_a_time_and_beside_idle_steps(self) -> None:
         for kind in Kind:
             is_allowed = kind in (Kind.IDLE, Kind.ISOLATED)
             self.assertEqual(may_start(kind, [Kind.ISOLATED]), is_allowed)
             self.assertEqual(may_start(Kind.ISOLATED, [kind]), is_allowed)
-        self.assertFalse(may_start(Kind.ISOLATED, [Kind.ISOLATED, Kind.ISOLATED]))
+        self.assertTrue(may_start(Kind.ISOLATED, [Kind.ISOLATED] * 2))
+        self.assertFalse(may_start(Kind.ISOLATED, [Kind.ISOLATED] * 3))
 
     def test_idle_step_has_the_lowest_priority(self) -> None:
         self.statuses(Step("a", "chrt --pid $$; cat /proc/self/autogroup", Kind.IDLE))
