@@ -14109,6 +14109,7 @@ impl WriteJson for crate::ext::v1::AgentDirectory {
         writer.optional("\"may_be_incomplete\":", &self.may_be_incomplete);
         writer.optional("\"quota_usage\":", &self.quota_usage);
         writer.optional("\"drain_locked\":", &self.drain_locked);
+        writer.optional("\"time\":", &self.time);
         writer.close();
     }
 }
@@ -14119,6 +14120,7 @@ impl ReadJson for crate::ext::v1::AgentDirectory {
             "may_be_incomplete" => reader.optional(&mut self.may_be_incomplete),
             "quota_usage" => reader.optional(&mut self.quota_usage),
             "drain_locked" => reader.optional(&mut self.drain_locked),
+            "time" => reader.optional(&mut self.time),
             _ => reader.skip(),
         })?;
         Ok(())

@@ -97,6 +97,9 @@ pub struct AgentDirectory {
     /// Whether a client holds the drain lock, and may be counting on the tasks that it has just found healthy.
     #[prost(bool, optional, tag = "4")]
     pub drain_locked: ::core::option::Option<bool>,
+    /// The time on the master's clock, with which to compare an agent's `reregistered_time`.
+    #[prost(message, optional, tag = "5")]
+    pub time: ::core::option::Option<super::super::v1::TimeInfo>,
 }
 /// Nested message and enum types in `AgentDirectory`.
 pub mod agent_directory {

@@ -10428,6 +10428,7 @@ static TABLE_581: Table = Table {
     Field { number: 2, name: "may_be_incomplete", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 3, name: "quota_usage", repeated: false, kind: Kind::Message(&TABLE_583), wire: Wire::Bytes },
     Field { number: 4, name: "drain_locked", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+    Field { number: 5, name: "time", repeated: false, kind: Kind::Message(&TABLE_8), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::AgentDirectory {

@@ -3,7 +3,7 @@
 use nix::sys::signal::Signal;
 
 use super::{SERVICE, running, start_job_that_cannot_restart, write};
-use crate::harness::{Cluster, Daemon, Shell, until};
+use crate::harness::{Cluster, Daemon, Shell, get, until};
 
 #[test]
 fn drain_respects_min_healthy_and_can_move_the_tasks_first() {
@@ -214,6 +214,35 @@ fn starting_task_is_moved_only_after_its_agent_has_returned_and_the_drain_warns(
     cluster.restart_agent(0);
     assert!(repeated.wait().success(), "{}", repeated.log());
     assert!(repeated.log().contains("warning: job web has 0 of 1 instances healthy"), "{}", repeated.log());
+}
+
+#[test]
+fn drain_counts_on_a_task_only_when_its_agent_is_back_and_has_reported() {
+    let mut cluster = Cluster::separate(2, &[], &[]);
+    let shell = Shell::of(&cluster);
+    let port = mesos_testing::free_port();
+    let _server = super::serve(&shell, port, "");
+    let server = format!("--server 127.0.0.1:{port}");
+    write(&shell, "web", &[SERVICE, "count = 2", "placement.max_per_agent = 1", "update.min_healthy = 1"]);
+    shell.output(&format!("job apply web.toml {server}"));
+    cluster.agent_daemon(0).kill();
+    cluster.until_disconnected(0);
+
+    let shell = Shell::of(&cluster);
+    let agents = shell.json("api call GET_AGENTS")["get_agents"]["agents"].take();
+    let connected = agents.as_array().unwrap().iter().find(|agent| agent["active"] == true).unwrap();
+    let id = connected["agent_info"]["id"]["value"].as_str().unwrap();
+    let drain = format!("maintenance drain {id} {server}");
+    shell.fails(&drain, "a task on a disconnected agent does not count");
+    cluster.restart_agent(0);
+    cluster.until_agents(2);
+    Shell::of(&cluster).output(&drain);
+
+    let inventory = get(cluster.master(), "/api/ext/v1/scheduler/inventory").json();
+    let agents = inventory["get_agents"]["agents"].as_array().unwrap();
+    let reconnected_at = agents.iter().find_map(|agent| agent["reregistered_time"]["nanoseconds"].as_i64());
+    let directory = get(cluster.master(), "/api/ext/v1/scheduler/agents").json();
+    assert!(reconnected_at.unwrap() < directory["time"]["nanoseconds"].as_i64().unwrap());
 }
 
 #[test]

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use mesos_api::ext::v1::AgentDirectory;
 use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
+use mesos_api::v1::TimeInfo;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::master::response::{GetAgents, GetState};
 use mesos_task_options::features::Feature;
@@ -25,8 +26,9 @@ const REQUEST_INTERVAL: Duration = Duration::from_millis(250);
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The age at which an instance that still waits asks for the agents again.
 const AGE_MAX: Duration = Duration::from_secs(30);
-/// How long the executors of a restarted agent may need to report what has happened during its absence.
-const CATCH_UP_TIME: Duration = Duration::from_secs(5);
+/// How long the executors of a restarted agent may need to report what has happened during its absence. The verdict
+/// on a drain waits for this, so it must be below the job server's limit for that verdict.
+const CATCH_UP_TIME: Duration = Duration::from_secs(4);
 
 /// The parts of the inventory to request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -108,8 +110,8 @@ pub(crate) struct Inventory {
     absent_agents: BTreeMap<String, AbsentAgent>,
     /// The agents that are disconnected or expected. A master without a directory does not tell them from deactivated ones.
     out_of_contact: BTreeSet<String>,
-    /// When each agent was last found out of contact, if that was a moment before the latest request.
-    last_out_of_contact: BTreeMap<String, Time>,
+    /// The agents that have just reconnected, and when their status updates can be expected to have arrived.
+    catching_up: BTreeMap<String, Time>,
     /// The agents that are deactivated but not drained, whether or not they are registered.
     awaiting_drain: BTreeSet<String>,
     /// The features of the registered agents, as far as the master knows them. `None` if it does not list features.
@@ -126,6 +128,13 @@ pub(crate) struct Inventory {
     required_since: Option<Time>,
     /// Whether volumes may exist that the log has lost.
     is_log_incomplete: bool,
+}
+
+/// Both times are on the master's clock. The agent may have reconnected just after `master_time` was read.
+fn catch_up_time_left(agent: &Agent, master_time: TimeInfo) -> Option<Duration> {
+    let reconnected_at = Time::from_nanos(agent.reregistered_time?.nanoseconds);
+    let elapsed = Time::from_nanos(master_time.nanoseconds).checked_duration_since(reconnected_at);
+    CATCH_UP_TIME.checked_sub(elapsed.unwrap_or_default())
 }
 
 impl Inventory {
@@ -197,7 +206,13 @@ impl Inventory {
         self.read_at = Some(requested_at);
         self.agents.clear();
         self.volumes.clear();
+        self.catching_up.clear();
+        let master_time = directory.as_ref().and_then(|directory| directory.time);
         for agent in response.agents {
+            if let Some(left) = master_time.and_then(|time| catch_up_time_left(&agent, time)) {
+                let id = agent.agent_info.id.clone().unwrap_or_default().value;
+                self.catching_up.insert(id, requested_at + left);
+            }
             self.add_agent(agent);
         }
         self.absent_agents.clear();
@@ -210,8 +225,6 @@ impl Inventory {
         if let Some(directory) = directory {
             self.record_directory(directory);
         }
-        self.last_out_of_contact.retain(|_, time| requested_at < *time + CATCH_UP_TIME);
-        self.last_out_of_contact.extend(self.out_of_contact.iter().map(|id| (id.clone(), requested_at)));
         for info in response.recovered_agents {
             let expected = AbsentAgent { state: State::Expected, hostname: info.hostname, since: None };
             self.absent_agents.insert(info.id.unwrap_or_default().value, expected);
@@ -422,9 +435,9 @@ impl Inventory {
         self.out_of_contact.contains(id) && !self.is_unsupported()
     }
 
-    /// Returns whether an agent was out of contact so recently that its status updates may still be on their way.
-    pub(crate) fn may_be_catching_up(&self, id: &str, now: Time) -> bool {
-        self.last_out_of_contact.get(id).is_some_and(|time| now < *time + CATCH_UP_TIME)
+    /// Returns until when an agent's status updates may still be on their way, if it has just reconnected.
+    pub(crate) fn catches_up_until(&self, id: &str, now: Time) -> Option<Time> {
+        self.catching_up.get(id).copied().filter(|end| now < *end)
     }
 
     /// Returns whether an agent is disconnected, and the master has not given it up yet.

@@ -26,7 +26,8 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         ));
     }
     let inferred = gate::ask(&master, MasterProcess::infer_features).await?;
-    let is_drain_locked = gate::ask(&master, |master, cx| master.drain_lock.is_held(cx.now())).await?;
+    let (now, is_drain_locked) =
+        gate::ask(&master, |master, cx| (cx.now(), master.drain_lock.is_held(cx.now()))).await?;
     let renderer = view.identity.renderer.clone();
     let principal = request.principal.and_then(|principal| principal.value.clone());
     let job_servers = crate::endpoints::job_server_principals(&view.identity).unwrap_or_default();
@@ -35,6 +36,7 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         let mut directory = directory(&view.snapshot, &inferred);
         directory.quota_usage = super::quota_usage::of(&view.snapshot, principal.as_deref(), is_job_server);
         directory.drain_locked = is_drain_locked.then_some(true);
+        directory.time = Some(TimeInfo { nanoseconds: now.as_nanos() });
         media::respond(content_type, &directory)
     };
     gate::work(&renderer, respond).await

@@ -92,6 +92,7 @@ fn describe(agent: &Agent, has_role: &dyn Fn(&str) -> bool) -> get_agents::Agent
         active: agent.is_active(),
         deactivated: (agent.is_connected() && agent.deactivation.is_some()).then_some(true),
         version: agent.version.clone(),
+        reregistered_time: agent.reregistered_time.map(|time| v1::TimeInfo { nanoseconds: time.as_nanos() }),
         pid: Some(agent.peer.pid.clone()),
         total_resources: volumes.map(|volume| volume.to_proto()).collect(),
         ..Default::default()

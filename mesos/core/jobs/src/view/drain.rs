@@ -178,9 +178,11 @@ impl Job {
         now: Time,
     ) -> bool {
         // The agents are read before a verdict only for a job with a limit. Otherwise their list may be old.
+        if !self.limits_drains() {
+            return false;
+        }
         let is_in_doubt = |agent: &str| {
-            self.limits_drains() && inventory.may_withhold_updates(agent)
-                || inventory.may_be_catching_up(agent, now)
+            inventory.is_disconnected(agent) || inventory.catches_up_until(agent, now).is_some()
         };
         let mut has_discounted = false;
         for row in status.instances.iter_mut().filter(|row| !row.is_on(agents)) {

@@ -1,5 +1,8 @@
 //! Updates while a drain is between its last check and its kills.
 
+use std::time::Duration;
+
+use mesos_api::v1::TaskState;
 use mesos_jobs::view::{InstanceState, JobState};
 use mesos_jobs::{Change, Effect, RolloutState};
 
@@ -123,20 +126,53 @@ fn move_begins_if_its_request_is_repeated_just_as_the_release_is_read() {
     assert_eq!(harness.placement(), "b");
 }
 
+fn pair(update: &str) -> Harness {
+    let mut harness = Harness::new(&["a", "b"]);
+    let service = "command = 'a'; count = 2; placement.max_per_agent = 1";
+    harness.apply(&format!("{service}; update = {{ min_healthy = 1, {update} }}")).run(60);
+    harness
+}
+
+fn refusals_to_drain_a(harness: &mut Harness) -> Vec<String> {
+    let drained = ["a".to_owned()];
+    harness.prepare_drain(&drained).run(1);
+    let found = harness.scheduler.drain_verdict(&drained, &|_| true, harness.now()).interruptions;
+    found.into_iter().filter(|it| it.breaks_min_healthy).map(|it| it.message).collect()
+}
+
 #[test]
 fn drain_does_not_count_on_a_task_whose_agent_is_disconnected() {
-    let mut harness = Harness::new(&["a", "b"]);
-    harness.apply("command = 'a'; count = 2; placement.max_per_agent = 1; update.min_healthy = 1").run(60);
-    let drained = ["a".to_owned()];
-    let refusals = |harness: &mut Harness| {
-        harness.prepare_drain(&drained).run(1);
-        let found = harness.scheduler.drain_verdict(&drained, &|_| true, harness.now()).interruptions;
-        Vec::from_iter(found.into_iter().filter(|it| it.breaks_min_healthy).map(|it| it.message))
-    };
     let refusal = "job job would have 0 of 2 instances healthy, but its min_healthy is 1 (a task on a \
                    disconnected agent does not count)";
-    assert_eq!(refusals(harness.set("b", Condition::Disconnected)), [refusal]);
-    assert_eq!(refusals(harness.set("b", Condition::Normal)), [refusal]);
-    harness.run(5);
-    assert!(refusals(&mut harness).is_empty());
+    for lacks_directory in [false, true] {
+        let mut harness = pair("parallel = 1");
+        harness.cluster.lacks_directory = lacks_directory;
+        assert_eq!(refusals_to_drain_a(harness.set("b", Condition::Disconnected)), [refusal]);
+    }
+}
+
+#[test]
+fn drain_awaits_the_reports_of_an_agent_whose_disconnection_went_unnoticed() {
+    let mut harness = pair("parallel = 1");
+    harness.set("b", Condition::Disconnected).run(10);
+    let end = harness.set("b", Condition::Normal).now() + Duration::from_secs(4);
+    harness.run(1);
+    assert_eq!(refusals_to_drain_a(&mut harness).len(), 1);
+    let awaited =
+        |agent: &str| harness.scheduler.drain_awaits_reports_until(&[agent.to_owned()], harness.now());
+    assert_eq!((awaited("a"), awaited("b")), (Some(end), None));
+    harness.run(1);
+    assert!(refusals_to_drain_a(&mut harness).is_empty());
+}
+
+#[test]
+fn update_awaits_the_reports_of_an_agent_whose_disconnection_went_unnoticed() {
+    let mut harness = pair("stop_first = true");
+    let [live, dead] = ["a", "b"].map(|agent| harness.cluster.tasks_on(agent).remove(0));
+    harness.set("b", Condition::Disconnected).run(10);
+    harness.set("b", Condition::Normal).change(Change::Restart { pull: false }).run(3);
+    assert!(running(&harness).contains(&live));
+    harness.end_task(&dead, TaskState::TaskFailed);
+    assert_eq!(harness.run(90), 1);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
 }

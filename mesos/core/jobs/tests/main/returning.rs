@@ -45,16 +45,20 @@ fn task_is_killed_once_the_agent_of_its_replacement_is_back() {
 
 #[test]
 fn task_stays_if_the_end_of_its_replacement_is_reported_a_moment_after_the_reconnection() {
-    for is_outdated in [false, true] {
+    for (is_outdated, fails_over) in [(false, false), (true, false), (false, true)] {
         let (mut harness, original, _) = replaced("env.A = 'a'");
         if is_outdated {
             harness.apply("command = 'two'").run(120);
         }
         let replacement = harness.cluster.tasks_on("b").remove(0);
         return_while_replacement_is_disconnected(&mut harness);
-        harness.set("b", Condition::Normal).run(3);
+        harness.set("b", Condition::Normal);
+        if fails_over {
+            harness.fail_over(0);
+        }
+        harness.run(3);
         let fewest_healthy = harness.end_task(&replacement, TaskState::TaskFailed).run(3);
-        assert!(harness.tasks().contains(&original), "outdated: {is_outdated}");
+        assert!(harness.tasks().contains(&original), "outdated: {is_outdated}, failover: {fails_over}");
         assert_eq!(fewest_healthy, 1);
     }
 }

@@ -20,7 +20,7 @@ use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{
     AgentInfo, Attribute, Filters, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus,
-    resource, value,
+    TimeInfo, resource, value,
 };
 use mesos_jobs::{ClusterView, Event, InventoryError, Scope};
 use mesos_resources::Resources;
@@ -57,6 +57,10 @@ pub(crate) enum Condition {
 impl Condition {
     pub(crate) fn is_registered(self) -> bool {
         matches!(self, Self::Normal | Self::Deactivated | Self::Disconnected | Self::DiskFull | Self::Denying)
+    }
+
+    fn is_connected(self) -> bool {
+        self.is_registered() && self != Self::Disconnected
     }
 }
 
@@ -99,6 +103,11 @@ impl Running {
     }
 }
 
+/// The master's clock is an hour ahead of the job server's.
+fn on_master_clock(time: Time) -> TimeInfo {
+    TimeInfo { nanoseconds: (time + Duration::from_hours(1)).as_nanos() }
+}
+
 #[derive(Default)]
 pub(crate) struct Model {
     pub(crate) now: Time,
@@ -106,6 +115,7 @@ pub(crate) struct Model {
     /// without a trailing `+`.
     pub(crate) agents: BTreeMap<String, Resources>,
     conditions: BTreeMap<String, Condition>,
+    reconnections: BTreeMap<String, Time>,
     pub(crate) tasks: BTreeMap<String, Running>,
     /// The tasks of an earlier job server's framework, which the master knows only from their agents.
     pub(crate) stranded_tasks: Vec<TaskInfo>,
@@ -203,6 +213,9 @@ impl Model {
             self.drained.remove(agent);
         } else if condition == Condition::Deactivated {
             self.deactivated.insert(agent.to_owned());
+        }
+        if condition.is_connected() && !before.is_connected() {
+            self.reconnections.insert(agent.to_owned(), self.now);
         }
         self.filters.retain(|(filtered, _), _| filtered != agent);
         self.without_offers = None;
@@ -581,6 +594,7 @@ impl Model {
         directory.quota_usage = self.quota_usage();
         directory.may_be_incomplete = Some(self.now < self.incomplete_until);
         directory.drain_locked = Some(self.is_drain_locked);
+        directory.time = Some(on_master_clock(self.now));
         for name in self.agents.keys() {
             let mut agent = agent_directory::Agent::default();
             agent.agent_id = name.as_str().into();
@@ -629,6 +643,7 @@ impl Model {
                     deactivated: (condition == Condition::Deactivated && !self.lacks_directory)
                         .then_some(true),
                     total_resources: total.to_protos(),
+                    reregistered_time: self.reconnections.get(name).copied().map(on_master_clock),
                     ..Default::default()
                 }),
             }
