@@ -250,13 +250,12 @@ fn job_of_another_server_or_a_mistyped_agent_stops_the_drain_before_any_change()
 
 #[test]
 fn drain_waits_for_its_turn_and_does_not_count_on_a_draining_agent() {
-    let mut setup = Setup::new(2);
+    let setup = Setup::new(2);
     setup.start_job(&PAIR);
     let agents = setup.running("agent_id");
     let other = setup.agent_number(&agents[1]);
-    // The task of this agent outlasts its drain.
-    setup.cluster.agent_daemon(other).kill();
-    setup.cluster.until_disconnected(other);
+    // The task of this agent outlasts its drain, and the agent stays connected.
+    kill(setup.cluster.agent_pid(other), Signal::SIGSTOP).unwrap();
     let shell = setup.shell();
     let lock = |query: &str| request(shell.master, "POST", &format!("/drain-lock{query}"), &[], b"");
     let token = lock("").json()["token"].take();
@@ -271,6 +270,7 @@ fn drain_waits_for_its_turn_and_does_not_count_on_a_draining_agent() {
     assert!(lock("").json()["token"].is_u64(), "the refused drain kept the lock");
     let verdict = get(shell.master, &format!("/drain-verdict?agent={}", agents[0])).json();
     assert_eq!(verdict["interruptions"][0]["breaks_min_healthy"], true);
+    kill(setup.cluster.agent_pid(other), Signal::SIGCONT).unwrap();
 }
 
 #[test]
