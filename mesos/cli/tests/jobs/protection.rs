@@ -229,9 +229,9 @@ fn drain_counts_on_a_task_only_when_its_agent_is_back_and_has_reported() {
     cluster.until_disconnected(0);
 
     let shell = Shell::of(&cluster);
-    let agents = shell.json("api call GET_AGENTS")["get_agents"]["agents"].take();
+    let agents = get(cluster.master(), "/slaves").json()["slaves"].take();
     let connected = agents.as_array().unwrap().iter().find(|agent| agent["active"] == true).unwrap();
-    let id = connected["agent_info"]["id"]["value"].as_str().unwrap();
+    let id = connected["id"].as_str().unwrap();
     let drain = format!("maintenance drain {id} {server}");
     shell.fails(&drain, "a task on a disconnected agent does not count");
     cluster.restart_agent(0);
