@@ -27,9 +27,6 @@ const AGENTS_TIMEOUT: Duration = Duration::from_secs(5);
 /// The same for the verdict on a drain, which must arrive within the master's five seconds.
 const DRAIN_AGENTS_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// How long that verdict waits in all, if it also awaits the status updates of an agent that has just reconnected.
-const DRAIN_REPORTS_TIMEOUT: Duration = Duration::from_millis(4500);
-
 /// What a server depends on. [`Flags::parts`] returns the usual ones.
 pub struct Parts {
     /// Identifies this run of the server in the election.
@@ -152,15 +149,13 @@ impl Server {
         let _ = self.pid.ask_future(move |server, cx| server.read_agents(cx, AGENTS_TIMEOUT, request)).await;
     }
 
-    /// Returns when the leader knows whether a drain holds the master's lock and which tasks count, or has tried to find out.
+    /// Returns when the leader knows whether a drain holds the master's lock, or has tried to find out.
     pub(crate) async fn read_agents_for_drain(&self, agents: Vec<String>) {
-        let agents: Arc<[String]> = agents.into();
-        let drained = Arc::clone(&agents);
         // If the leader stops meanwhile, the verdict says so.
         let request = self.pid.ask(move |server, cx| {
             let mut requested_at = None;
             let read = server.read_agents(cx, DRAIN_AGENTS_TIMEOUT, |jobs, now| {
-                requested_at = jobs.request_agents_for_drain(&drained, now).then_some(now);
+                requested_at = jobs.request_agents_for_drain(&agents, now).then_some(now);
                 requested_at.is_some()
             });
             requested_at.map(|time| (time, read))
@@ -168,24 +163,6 @@ impl Server {
         if let Ok(Some((requested_at, read))) = request.await {
             let _ = read.await;
             let _ = self.pid.ask(move |server, _| server.end_wait_for_drain_lock(requested_at)).await;
-            self.await_reports(agents, requested_at + DRAIN_REPORTS_TIMEOUT).await;
-        }
-    }
-
-    /// Waits for the agents that have just reconnected. A later list of agents can move the end of that wait.
-    async fn await_reports(&self, drained: Arc<[String]>, deadline: Time) {
-        loop {
-            let drained = Arc::clone(&drained);
-            let pause = self.pid.ask(move |server, cx| {
-                let now = cx.now();
-                let end = server.scheduler().ok()?.drain_awaits_reports_until(&drained, now)?;
-                let time = end.checked_duration_since(now).filter(|_| end <= deadline)?;
-                Some(cx.node().clock().sleep(time))
-            });
-            let Ok(Some(pause)) = pause.await else { return };
-            if pause.await.is_err() {
-                return;
-            }
         }
     }
 

@@ -25,6 +25,7 @@ use crate::args::job::Job;
 pub(super) use client::Client;
 pub(super) use drain_search::{JobSearch, job_frameworks};
 pub(super) use explain::explain;
+pub(super) use migration::Affected;
 pub(super) use reactivation::Reactivated;
 use rollout::Action;
 

@@ -29,25 +29,13 @@ impl Scheduler {
     /// Requests the state of the lock if a drain of these agents needs it, and returns whether it does. Wait for
     /// [`has_agents_since`](Self::has_agents_since) before the [verdict](Self::drain_verdict).
     pub fn request_agents_for_drain(&mut self, agents: &[String], now: Time) -> bool {
-        let is_needed = self.jobs_that_limit_drain(agents).next().is_some();
+        let drained: BTreeSet<_> = agents.iter().collect();
+        let is_affected = |job: &Job| job.tasks().any(|task| drained.contains(&task.agent));
+        let is_needed = self.state.live_jobs().any(|job| job.limits_drains() && is_affected(job));
         if is_needed {
             self.inventory.require_since(now);
         }
         is_needed
-    }
-
-    /// Returns until when the verdict on a drain of these agents should wait, if it would count a task whose agent has just
-    /// reconnected. Until then, that task does not count.
-    pub fn drain_awaits_reports_until(&self, agents: &[String], now: Time) -> Option<Time> {
-        let tasks = self.jobs_that_limit_drain(agents).flat_map(Job::tasks);
-        let elsewhere = tasks.filter(|task| !agents.contains(&task.agent));
-        elsewhere.filter_map(|task| self.inventory.catches_up_until(&task.agent, now)).max()
-    }
-
-    fn jobs_that_limit_drain(&self, agents: &[String]) -> impl Iterator<Item = &Job> {
-        let drained: BTreeSet<_> = agents.iter().collect();
-        let is_affected = move |job: &Job| job.tasks().any(|task| drained.contains(&task.agent));
-        self.state.live_jobs().filter(move |job| job.limits_drains() && is_affected(job))
     }
 
     /// Ends the wait for the request that was made at this time. Until it has a response, the lock counts as held.

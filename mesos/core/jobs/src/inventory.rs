@@ -26,8 +26,7 @@ const REQUEST_INTERVAL: Duration = Duration::from_millis(250);
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The age at which an instance that still waits asks for the agents again.
 const AGE_MAX: Duration = Duration::from_secs(30);
-/// How long the executors of a restarted agent may need to report what has happened during its absence. The verdict
-/// on a drain waits for this, so it must be below the job server's limit for that verdict.
+/// How long the executors of a restarted agent may need to report what has happened during its absence.
 const CATCH_UP_TIME: Duration = Duration::from_secs(4);
 
 /// The parts of the inventory to request.
@@ -435,9 +434,9 @@ impl Inventory {
         self.out_of_contact.contains(id) && !self.is_unsupported()
     }
 
-    /// Returns until when an agent's status updates may still be on their way, if it has just reconnected.
-    pub(crate) fn catches_up_until(&self, id: &str, now: Time) -> Option<Time> {
-        self.catching_up.get(id).copied().filter(|end| now < *end)
+    /// Returns whether an agent has reconnected so recently that its status updates may still be on their way.
+    pub(crate) fn is_catching_up(&self, id: &str, now: Time) -> bool {
+        self.catching_up.get(id).is_some_and(|end| now < *end)
     }
 
     /// Returns whether an agent is disconnected, and the master has not given it up yet.

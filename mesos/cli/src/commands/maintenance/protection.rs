@@ -6,18 +6,22 @@ use anyhow::{Context, bail};
 use mesos_api::v1::AgentId;
 use mesos_api::v1::master::Call;
 use mesos_jobs::view::{DrainEffect, Interruption, Migration};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use super::absent;
 use super::lock::DrainLock;
 use crate::api::{Api, NotFound};
 use crate::args::maintenance::Drain;
 use crate::commands::agent_name::unregistered;
-use crate::commands::job::{JobSearch, job_frameworks};
+use crate::commands::job::{Affected, JobSearch, job_frameworks};
 use crate::output::{line, note, plain, print, table};
 
 /// Leaves time to begin the drain before the lock expires.
 const LOCKED_CHECK_TIME_MAX: Duration = Duration::from_secs(50);
+
+/// How long a check waits for an agent that restarts or follows a new master, if it needs a task there.
+const RECONNECTION_TIME_MAX: Duration = Duration::from_secs(15);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
 const UNPROTECTED: &str = "use --migrate to move the tasks first, or --force";
@@ -56,7 +60,7 @@ pub(super) async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> a
     };
     let rows: Vec<_> = affected.effects().into_iter().map(row).collect();
     print(table(["JOB", "TASKS", "HEALTHY ELSEWHERE", "WITH --migrate"], &rows).as_bytes())?;
-    check(&jobs, affected.interruptions().await?, args)
+    check(&jobs, await_interruptions(&mut affected, args).await?)
 }
 
 /// Checks the jobs for the last time. If one has a limit, returns the lock to hold until the drain has begun.
@@ -90,7 +94,7 @@ async fn check_again(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
     if let Some(job) = affected.first_unmoved().filter(|_| args.migrate) {
         bail!("nothing was drained, because job {} has a task on the agents again", plain(job));
     }
-    check(jobs, affected.interruptions().await?, args)
+    check(jobs, await_interruptions(&mut affected, args).await?)
 }
 
 /// Returns `None` if the drain goes on without the lock.
@@ -106,23 +110,47 @@ async fn acquire_lock(master: &Api, jobs: &JobSearch<'_>) -> anyhow::Result<Opti
 }
 
 /// Returns the services that a drain would interrupt now, and whether a job on the agents has a limit.
-async fn interruptions(jobs: &JobSearch<'_>) -> anyhow::Result<(Vec<Interruption>, bool)> {
+async fn interruptions(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<(Vec<Interruption>, bool)> {
     let Some(mut affected) = jobs.with_tasks().await? else { return Ok((Vec::new(), false)) };
-    Ok((affected.interruptions().await?, affected.has_minimum()))
+    Ok((await_interruptions(&mut affected, args).await?, affected.has_minimum()))
+}
+
+/// Returns the interruptions that the options do not cover, after a short wait if a reconnection could end every refusal.
+async fn await_interruptions(affected: &mut Affected, args: &Drain) -> anyhow::Result<Vec<Interruption>> {
+    let uncovered = |mut found: Vec<Interruption>| {
+        found.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
+        found
+    };
+    let may_pass_soon = |found: &[Interruption]| {
+        let refusals = || found.iter().filter(|it| it.breaks_min_healthy);
+        refusals().next().is_some() && refusals().all(|it| it.is_in_doubt)
+    };
+    let deadline = Instant::now() + RECONNECTION_TIME_MAX;
+    let mut found = uncovered(affected.interruptions().await?);
+    if may_pass_soon(&found) {
+        note("waiting for an agent to reconnect and report its tasks");
+    }
+    while may_pass_soon(&found) && Instant::now() < deadline {
+        sleep(POLL_INTERVAL).await;
+        // After an error the refusal stands, because the caller might otherwise go on unchecked.
+        if let Ok(latest) = affected.interruptions().await {
+            found = uncovered(latest);
+        }
+    }
+    Ok(found)
 }
 
 /// Fails if the drain would break a limit that a job file sets. Returns whether there is such a limit.
 pub(super) async fn check_jobs(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<bool> {
-    match interruptions(jobs).await {
-        Ok((found, has_minimum)) => check(jobs, found, args).map(|()| has_minimum),
+    match interruptions(jobs, args).await {
+        Ok((found, has_minimum)) => check(jobs, found).map(|()| has_minimum),
         Err(error) if args.migrate => Err(error),
         Err(error) => jobs.go_on_unchecked(&error).map(|()| false),
     }
 }
 
-/// Fails for a limit that a job file sets, and warns about the other interruptions that the options do not cover.
-fn check(jobs: &JobSearch<'_>, mut found: Vec<Interruption>, args: &Drain) -> anyhow::Result<()> {
-    found.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
+/// Fails for a limit that a job file sets, and warns about the other interruptions.
+fn check(jobs: &JobSearch<'_>, found: Vec<Interruption>) -> anyhow::Result<()> {
     let refused: Vec<_> = found.iter().filter(|it| it.breaks_min_healthy).collect();
     if !refused.is_empty() {
         let advice = if refused.iter().any(|it| it.is_pinned) { PINNED } else { UNPROTECTED };

@@ -29,7 +29,7 @@ impl Instance {
     /// Marks the tasks whose agents are disconnected. One that is not healthy gets the time of a lapse to recover.
     pub(crate) fn mark_unreported_tasks(&mut self, inventory: &Inventory, now: Time) {
         for task in self.tasks_mut() {
-            let may_have_died = task.is_healthy() && inventory.catches_up_until(&task.agent, now).is_some();
+            let may_have_died = task.is_healthy() && inventory.is_catching_up(&task.agent, now);
             let is_withheld = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
             task.is_unreported = may_have_died || is_withheld;
             if task.is_unreported && !task.is_healthy() {

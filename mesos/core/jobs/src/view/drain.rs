@@ -85,6 +85,9 @@ pub struct Interruption {
     pub breaks_min_healthy: bool,
     /// Whether its volumes keep a migration from preventing this.
     pub is_pinned: bool,
+    /// Whether it breaks `min_healthy` only because of tasks on agents that are disconnected or have just reconnected.
+    #[serde(default)]
+    pub is_in_doubt: bool,
 }
 
 impl InstanceStatus {
@@ -153,7 +156,7 @@ impl Status {
             return None;
         };
         let message = format!("job {name} would have {left} of {count} instances healthy{consequence}");
-        Some(Interruption { job: name.clone(), message, breaks_min_healthy, is_pinned })
+        Some(Interruption { job: name.clone(), message, breaks_min_healthy, is_pinned, is_in_doubt: false })
     }
 }
 
@@ -169,29 +172,19 @@ impl Job {
         }
     }
 
-    /// Marks the running tasks on other agents as unreachable if they may have died unseen. Returns whether there is one.
-    fn discount_disconnected(
-        &self,
-        status: &mut Status,
-        agents: &[String],
-        inventory: &Inventory,
-        now: Time,
-    ) -> bool {
+    /// Marks the running tasks on other agents as unreachable if they may have died unseen.
+    fn discount_unreported(&self, status: &mut Status, agents: &[String], inventory: &Inventory, now: Time) {
         // The agents are read before a verdict only for a job with a limit. Otherwise their list may be old.
         if !self.limits_drains() {
-            return false;
+            return;
         }
-        let is_in_doubt = |agent: &str| {
-            inventory.is_disconnected(agent) || inventory.catches_up_until(agent, now).is_some()
-        };
-        let mut has_discounted = false;
+        let is_in_doubt =
+            |agent: &str| inventory.is_disconnected(agent) || inventory.is_catching_up(agent, now);
         for row in status.instances.iter_mut().filter(|row| !row.is_on(agents)) {
             if row.state == InstanceState::Running && row.agent_id.as_deref().is_some_and(is_in_doubt) {
                 row.state = InstanceState::Unreachable;
-                has_discounted = true;
             }
         }
-        has_discounted
     }
 }
 
@@ -209,10 +202,13 @@ impl Scheduler {
             }
             let Ok(mut status) = self.status(&job.spec().name, visible, now) else { continue };
             job.anticipate_stops(&mut status, agents);
-            let has_discounted = job.discount_disconnected(&mut status, agents, &self.inventory, now);
+            let is_certain = status.interruption(agents).is_some_and(|it| it.breaks_min_healthy);
+            job.discount_unreported(&mut status, agents, &self.inventory, now);
             if let Some(mut interruption) = status.interruption(agents) {
-                if has_discounted {
-                    interruption.message += " (a task on a disconnected agent does not count)";
+                if interruption.breaks_min_healthy && !is_certain {
+                    interruption.is_in_doubt = true;
+                    interruption.message +=
+                        " (a task on a disconnected agent counts again shortly after its return)";
                 }
                 verdict.interruptions.push(interruption);
             }

@@ -1,9 +1,7 @@
 //! Updates while a drain is between its last check and its kills.
 
-use std::time::Duration;
-
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::{InstanceState, JobState};
+use mesos_jobs::view::{InstanceState, Interruption, JobState};
 use mesos_jobs::{Change, Effect, RolloutState};
 
 use crate::harness::{Condition, Harness};
@@ -133,21 +131,24 @@ fn pair(update: &str) -> Harness {
     harness
 }
 
-fn refusals_to_drain_a(harness: &mut Harness) -> Vec<String> {
+fn refusals_to_drain_a(harness: &mut Harness) -> Vec<Interruption> {
     let drained = ["a".to_owned()];
     harness.prepare_drain(&drained).run(1);
     let found = harness.scheduler.drain_verdict(&drained, &|_| true, harness.now()).interruptions;
-    found.into_iter().filter(|it| it.breaks_min_healthy).map(|it| it.message).collect()
+    found.into_iter().filter(|it| it.breaks_min_healthy).collect()
 }
 
 #[test]
 fn drain_does_not_count_on_a_task_whose_agent_is_disconnected() {
-    let refusal = "job job would have 0 of 2 instances healthy, but its min_healthy is 1 (a task on a \
-                   disconnected agent does not count)";
+    let message = "job job would have 0 of 2 instances healthy, but its min_healthy is 1 (a task on a \
+                   disconnected agent counts again shortly after its return)";
     for lacks_directory in [false, true] {
         let mut harness = pair("parallel = 1");
         harness.cluster.lacks_directory = lacks_directory;
-        assert_eq!(refusals_to_drain_a(harness.set("b", Condition::Disconnected)), [refusal]);
+        let refusal = refusals_to_drain_a(harness.set("b", Condition::Disconnected)).remove(0);
+        assert_eq!((refusal.message.as_str(), refusal.is_in_doubt), (message, true));
+        harness.set("b", Condition::Unreachable).run(1);
+        assert!(!refusals_to_drain_a(&mut harness)[0].is_in_doubt);
     }
 }
 
@@ -155,13 +156,8 @@ fn drain_does_not_count_on_a_task_whose_agent_is_disconnected() {
 fn drain_awaits_the_reports_of_an_agent_whose_disconnection_went_unnoticed() {
     let mut harness = pair("parallel = 1");
     harness.set("b", Condition::Disconnected).run(10);
-    let end = harness.set("b", Condition::Normal).now() + Duration::from_secs(4);
-    harness.run(1);
-    assert_eq!(refusals_to_drain_a(&mut harness).len(), 1);
-    let awaited =
-        |agent: &str| harness.scheduler.drain_awaits_reports_until(&[agent.to_owned()], harness.now());
-    assert_eq!((awaited("a"), awaited("b")), (Some(end), None));
-    harness.run(1);
+    harness.set("b", Condition::Normal).run(2);
+    assert!(refusals_to_drain_a(&mut harness)[0].is_in_doubt);
     assert!(refusals_to_drain_a(&mut harness).is_empty());
 }
 
