@@ -402,8 +402,12 @@ impl Inventory {
 
     /// Returns whether a drain holds the master's lock, or may do so because the master has not responded since its check.
     pub(crate) fn is_drain_locked(&self) -> bool {
-        let is_unknown = self.read_at < self.drain_checked_at;
-        (self.is_drain_locked || is_unknown) && !self.is_unsupported()
+        self.is_drain_locked && !self.is_unsupported() || self.predates_drain_check()
+    }
+
+    /// Returns whether the master has not responded since the latest drain asked for its verdict.
+    pub(crate) fn predates_drain_check(&self) -> bool {
+        self.read_at < self.drain_checked_at && !self.is_unsupported()
     }
 
     pub(crate) fn give_up_absent_agents(&mut self) {

@@ -178,8 +178,11 @@ impl Job {
         if !self.limits_drains() {
             return;
         }
-        let is_in_doubt =
-            |agent: &str| inventory.is_disconnected(agent) || inventory.is_catching_up(agent, now);
+        let is_in_doubt = |agent: &str| {
+            inventory.predates_drain_check()
+                || inventory.is_disconnected(agent)
+                || inventory.is_catching_up(agent, now)
+        };
         for row in status.instances.iter_mut().filter(|row| !row.is_on(agents)) {
             if row.state == InstanceState::Running && row.agent_id.as_deref().is_some_and(is_in_doubt) {
                 row.state = InstanceState::Unreachable;
@@ -207,8 +210,11 @@ impl Scheduler {
             if let Some(mut interruption) = status.interruption(agents) {
                 if interruption.breaks_min_healthy && !is_certain {
                     interruption.is_in_doubt = true;
-                    interruption.message +=
-                        " (a task on a disconnected agent counts again shortly after its return)";
+                    interruption.message += if self.inventory.predates_drain_check() {
+                        " (no task counts until the master responds to the job server)"
+                    } else {
+                        " (a task on a disconnected agent counts again shortly after its return)"
+                    };
                 }
                 verdict.interruptions.push(interruption);
             }

@@ -162,6 +162,24 @@ fn drain_awaits_the_reports_of_an_agent_whose_disconnection_went_unnoticed() {
 }
 
 #[test]
+fn drain_counts_on_no_task_if_the_agents_cannot_be_read() {
+    for has_restarted in [false, true] {
+        let mut harness = pair("parallel = 1");
+        harness.cluster.fails_inventory = true;
+        if has_restarted {
+            harness.fail_over(1);
+        }
+        let requested_at = harness.now();
+        harness.scheduler.end_wait_for_drain_lock(requested_at);
+        let refusal = refusals_to_drain_a(&mut harness).remove(0);
+        assert!(refusal.is_in_doubt && refusal.message.contains("until the master responds"), "{refusal:?}");
+        harness.cluster.fails_inventory = false;
+        harness.run(5);
+        assert!(refusals_to_drain_a(&mut harness).is_empty());
+    }
+}
+
+#[test]
 fn update_awaits_the_reports_of_an_agent_whose_disconnection_went_unnoticed() {
     let mut harness = pair("stop_first = true");
     let [live, dead] = ["a", "b"].map(|agent| harness.cluster.tasks_on(agent).remove(0));
