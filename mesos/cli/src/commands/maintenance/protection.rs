@@ -40,7 +40,7 @@ pub(super) async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> a
         ));
     }
     let jobs = JobSearch::new(master, agents, args);
-    let Some(mut affected) = jobs.with_tasks().await? else {
+    let Some(Findings { affected, interruptions }) = Findings::read_settled(&jobs, args).await? else {
         if args.migrate {
             // This fails if the migration would need a job server that is down.
             jobs.without_tasks().await?;
@@ -60,7 +60,7 @@ pub(super) async fn preview(master: &Api, agents: &[AgentId], args: &Drain) -> a
     };
     let rows: Vec<_> = affected.effects().into_iter().map(row).collect();
     print(table(["JOB", "TASKS", "HEALTHY ELSEWHERE", "WITH --migrate"], &rows).as_bytes())?;
-    check(&jobs, await_interruptions(&mut affected, args).await?)
+    check(&jobs, interruptions)
 }
 
 /// Checks the jobs for the last time. If one has a limit, returns the lock to hold until the drain has begun.
@@ -90,11 +90,11 @@ pub(super) async fn check_and_lock(
 
 /// During the wait for the lock, an agent can return with tasks, or get new ones after a reactivation.
 async fn check_again(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<()> {
-    let Some(mut affected) = jobs.with_tasks().await? else { return Ok(()) };
-    if let Some(job) = affected.first_unmoved().filter(|_| args.migrate) {
+    let Some(findings) = Findings::read_settled(jobs, args).await? else { return Ok(()) };
+    if let Some(job) = findings.affected.first_unmoved().filter(|_| args.migrate) {
         bail!("nothing was drained, because job {} has a task on the agents again", plain(job));
     }
-    check(jobs, await_interruptions(&mut affected, args).await?)
+    check(jobs, findings.interruptions)
 }
 
 /// Returns `None` if the drain goes on without the lock.
@@ -109,41 +109,51 @@ async fn acquire_lock(master: &Api, jobs: &JobSearch<'_>) -> anyhow::Result<Opti
     }
 }
 
-/// Returns the services that a drain would interrupt now, and whether a job on the agents has a limit.
-async fn interruptions(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<(Vec<Interruption>, bool)> {
-    let Some(mut affected) = jobs.with_tasks().await? else { return Ok((Vec::new(), false)) };
-    Ok((await_interruptions(&mut affected, args).await?, affected.has_minimum()))
+/// The jobs on the agents, and those of their interruptions that the options do not cover.
+struct Findings {
+    affected: Affected,
+    interruptions: Vec<Interruption>,
 }
 
-/// Returns the interruptions that the options do not cover, after a short wait if a reconnection could end every refusal.
-async fn await_interruptions(affected: &mut Affected, args: &Drain) -> anyhow::Result<Vec<Interruption>> {
-    let uncovered = |mut found: Vec<Interruption>| {
-        found.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
-        found
-    };
-    let may_pass_soon = |found: &[Interruption]| {
-        let refusals = || found.iter().filter(|it| it.breaks_min_healthy);
-        refusals().next().is_some() && refusals().all(|it| it.is_in_doubt)
-    };
-    let deadline = Instant::now() + RECONNECTION_TIME_MAX;
-    let mut found = uncovered(affected.interruptions().await?);
-    if may_pass_soon(&found) {
-        note("waiting for an agent to reconnect and report its tasks");
+impl Findings {
+    /// Returns `None` if no job has a task on the agents.
+    async fn read(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<Option<Self>> {
+        let Some(mut affected) = jobs.with_tasks().await? else { return Ok(None) };
+        let mut interruptions = affected.interruptions().await?;
+        interruptions.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
+        Ok(Some(Self { affected, interruptions }))
     }
-    while may_pass_soon(&found) && Instant::now() < deadline {
-        sleep(POLL_INTERVAL).await;
-        // After an error the refusal stands, because the caller might otherwise go on unchecked.
-        if let Ok(latest) = affected.interruptions().await {
-            found = uncovered(latest);
+
+    /// Like [`read`](Self::read), but waits a short time if a reconnection could end every refusal.
+    async fn read_settled(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<Option<Self>> {
+        let Some(mut findings) = Self::read(jobs, args).await? else { return Ok(None) };
+        let deadline = Instant::now() + RECONNECTION_TIME_MAX;
+        if findings.may_pass_soon() {
+            note("waiting for an agent to reconnect and report its tasks");
         }
+        while findings.may_pass_soon() && Instant::now() < deadline {
+            sleep(POLL_INTERVAL).await;
+            // Without a new verdict the refusal stands, because the caller might otherwise go on unchecked.
+            if let Ok(Some(latest)) = Self::read(jobs, args).await {
+                findings = latest;
+            }
+        }
+        Ok(Some(findings))
     }
-    Ok(found)
+
+    fn may_pass_soon(&self) -> bool {
+        let refusals = || self.interruptions.iter().filter(|it| it.breaks_min_healthy);
+        refusals().next().is_some() && refusals().all(|it| it.is_in_doubt)
+    }
 }
 
 /// Fails if the drain would break a limit that a job file sets. Returns whether there is such a limit.
 pub(super) async fn check_jobs(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<bool> {
-    match interruptions(jobs, args).await {
-        Ok((found, has_minimum)) => check(jobs, found).map(|()| has_minimum),
+    match Findings::read_settled(jobs, args).await {
+        Ok(None) => Ok(false),
+        Ok(Some(Findings { affected, interruptions })) => {
+            check(jobs, interruptions).map(|()| affected.has_minimum())
+        }
         Err(error) if args.migrate => Err(error),
         Err(error) => jobs.go_on_unchecked(&error).map(|()| false),
     }
