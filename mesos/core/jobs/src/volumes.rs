@@ -105,13 +105,24 @@ impl Job {
         if let Some(pin) = self.pin(key.index) {
             return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);
         }
-        if self.released(key.index).is_some() {
+        if let Some(released) = self.released(key.index) {
             // Every volume that exists is stale, also one with another path, which a later version may name again.
             let prefix = format!("{}.{}.", spec.name, key.index);
-            let stale = offers
-                .to_role(&spec.role)
-                .filter(|(_, offered)| offered.available.has_volume_with_prefix(&prefix));
-            return new_home(offers, spec, key.index, stale.map(|(position, _)| position).collect());
+            let mut stale = BTreeSet::new();
+            for (position, offered) in offers.to_role(&spec.role) {
+                if offered.available.has_volume_with_prefix(&prefix) {
+                    stale.insert(position);
+                } else if released.contains(&offered.hostname) {
+                    // The offer lacks the volume while a task that has returned with the agent still uses it.
+                    let is_clear = inventory.is_current(since, step.now)
+                        && !inventory.may_have_volume(&offered.agent, &spec.role, &prefix);
+                    if !is_clear {
+                        step.needs_agents = true;
+                        stale.insert(position);
+                    }
+                }
+            }
+            return new_home(offers, spec, key.index, stale);
         }
         if !inventory.is_current(since, step.now) {
             step.needs_agents = true;

@@ -1,6 +1,7 @@
 //! An instance starts on the data that it had, unless the operator says otherwise.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use mesos_jobs::view::JobState;
 use mesos_jobs::{Change, Error, Volumes};
@@ -66,6 +67,17 @@ fn instance_never_returns_to_a_released_volume() {
     harness.cluster.destroy_tasks("a+");
     harness.run(100);
     assert_eq!(harness.placement(), "a");
+}
+
+#[test]
+fn instance_does_not_return_to_a_released_volume_that_its_old_task_still_uses() {
+    let mut harness = started(&["a"], 1);
+    harness.cluster.kill_delay = Duration::from_secs(10);
+    harness.set("a", Condition::Unreachable).run(10);
+    harness.change(Change::Release { instance: 0 }).run(10);
+    harness.set("a", Condition::Normal).run(60);
+    assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0));
+    assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
 }
 
 #[test]

@@ -484,7 +484,7 @@ fn rules_hold_for_10_seeds() {
 
 #[test]
 fn rules_hold_for_seeds_that_found_faults() {
-    for seed in [1915, 2821, 3226, 3824, 4463, 4764, 8044] {
+    for seed in [1915, 2821, 3226, 3824, 4463, 4764, 8044, 8468] {
         sweep(seed..seed + 1, combine);
     }
 }
