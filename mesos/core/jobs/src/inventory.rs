@@ -489,12 +489,6 @@ impl Inventory {
         self.volumes_with_prefix(role, prefix).next().is_some()
     }
 
-    /// Returns whether an agent has a volume with this prefix, or is not listed yet.
-    pub(crate) fn may_have_volume(&self, agent: &str, role: &str, prefix: &str) -> bool {
-        let has_volume = self.volumes_with_prefix(role, prefix).any(|(_, holder)| holder == agent);
-        (has_volume || !self.agents.contains_key(agent)) && !self.is_unsupported()
-    }
-
     /// Returns the ID and the agent of each of a role's volumes whose ID starts with `prefix`.
     pub(crate) fn volumes_with_prefix(&self, role: &str, prefix: &str) -> impl Iterator<Item = (&str, &str)> {
         let first = KnownVolume { role: role.to_owned(), id: prefix.to_owned(), agent: String::new() };

@@ -1,6 +1,7 @@
 //! Keeps each instance with its data: where its volumes are, and when it may get new ones.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use stout::Time;
 
@@ -13,6 +14,9 @@ use crate::placement::{Placement, Target};
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::{Phase, Task};
+
+/// How often an instance checks whether a released volume that is not offered still exists.
+const RELEASED_VOLUME_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Where the local volumes of an instance are, if the log does not say.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,28 +109,13 @@ impl Job {
         if let Some(pin) = self.pin(key.index) {
             return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);
         }
-        if let Some(released) = self.released(key.index) {
-            // Every volume that exists is stale, also one with another path, which a later version may name again.
-            let prefix = format!("{}.{}.", spec.name, key.index);
-            let mut stale = BTreeSet::new();
-            for (position, offered) in offers.to_role(&spec.role) {
-                if offered.available.has_volume_with_prefix(&prefix) {
-                    stale.insert(position);
-                } else if released.contains(&offered.hostname) {
-                    // The offer lacks the volume while a task that has returned with the agent still uses it.
-                    let is_clear = inventory.is_current(since, step.now)
-                        && !inventory.may_have_volume(&offered.agent, &spec.role, &prefix);
-                    if !is_clear {
-                        step.needs_agents = true;
-                        stale.insert(position);
-                    }
-                }
-            }
-            return new_home(offers, spec, key.index, stale);
-        }
         if !inventory.is_current(since, step.now) {
             step.needs_agents = true;
             return None;
+        }
+        if self.released(key.index).is_some() {
+            let stale = offers_with_released_volumes(placement, spec, key.index, step);
+            return new_home(offers, spec, key.index, stale);
         }
         match self.home(inventory, spec, key.index) {
             Home::Agent(agent) => offers.position(&agent, &spec.role).map(Target::Required),
@@ -252,6 +241,33 @@ pub(crate) fn home(inventory: &Inventory, spec: &Spec, index: u32) -> Home {
         None if inventory.may_lack_inherited_volumes() => Home::PossiblyAbsent,
         None => Home::Nowhere,
     }
+}
+
+/// Returns the offers of the agents that have a volume of a released instance, or may have one. Every such volume is
+/// stale, also one with another path, which a later version may name again.
+fn offers_with_released_volumes(
+    placement: &Placement<'_>,
+    spec: &Spec,
+    index: u32,
+    step: &mut Step,
+) -> BTreeSet<usize> {
+    let Placement { offers, inventory, .. } = placement;
+    let prefix = format!("{}.{index}.", spec.name);
+    let mut stale = BTreeSet::new();
+    for (position, offered) in offers.to_role(&spec.role) {
+        if offered.available.has_volume_with_prefix(&prefix) {
+            stale.insert(position);
+        } else if inventory.agent(&offered.agent).is_none() && !inventory.is_unsupported() {
+            step.needs_agents = true;
+            stale.insert(position);
+        } else if inventory.volumes_with_prefix(&spec.role, &prefix).any(|(_, agent)| agent == offered.agent)
+        {
+            // An offer lacks a volume while a task uses it, as the old one does if it returns with its agent.
+            inventory.poll(RELEASED_VOLUME_POLL_INTERVAL, step);
+            stale.insert(position);
+        }
+    }
+    stale
 }
 
 /// Returns where an instance may create its local volumes: beside its named ones, if it has any.

@@ -72,11 +72,14 @@ fn instance_never_returns_to_a_released_volume() {
 #[test]
 fn instance_does_not_return_to_a_released_volume_that_its_old_task_still_uses() {
     let mut harness = started(&["a"], 1);
-    harness.cluster.kill_delay = Duration::from_secs(10);
+    harness.cluster.kill_delay = Duration::from_secs(50);
     harness.set("a", Condition::Unreachable).run(10);
     harness.change(Change::Release { instance: 0 }).run(10);
+    harness.cluster.inventory_requests.clear();
     harness.set("a", Condition::Normal).run(60);
     assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0));
+    let requests = harness.cluster.inventory_requests.len();
+    assert!(requests <= 30, "{requests} requests in a minute");
     assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
 }
 
