@@ -4,6 +4,7 @@
 //! announce a disconnection. A delayed update is not acknowledged, so it is sent again after a failover.
 
 use std::collections::BTreeMap;
+use std::mem::take;
 
 use mesos_api::v1::TaskStatus;
 use stout::Time;
@@ -25,31 +26,40 @@ impl Scheduler {
     /// Handles a status update, now or once the agents have been read.
     pub(crate) fn receive_update(&mut self, status: TaskStatus, now: Time) {
         let Some(id) = self.returning_task_of(&status) else { return self.update(status, now) };
-        let delayed = self.returning_tasks.entry(id).or_insert_with(|| {
-            self.inventory.require_since(now);
-            DelayedUpdates { since: now, statuses: Vec::new() }
-        });
-        delayed.statuses.push(status);
+        let none_yet = || DelayedUpdates { since: now, statuses: Vec::new() };
+        self.returning_tasks.entry(id).or_insert_with(none_yet).statuses.push(status);
     }
 
     /// Returns the ID of the main task if this update must wait.
     fn returning_task_of(&self, status: &TaskStatus) -> Option<String> {
-        let name = TaskName::parse(&status.task_id.value)?;
-        let id = name.id();
-        let is_contested = || {
-            let job = self.state.job(name.job);
-            Presence::of(status) == Presence::Live
-                && job.is_some_and(|job| job.return_depends_on_connections(name.key, &id))
-        };
-        (self.returning_tasks.contains_key(&id) || is_contested()).then_some(id)
+        let id = TaskName::parse(&status.task_id.value)?.id();
+        let is_return = || Presence::of(status) == Presence::Live && self.is_return_contested(&id);
+        (self.returning_tasks.contains_key(&id) || is_return()).then_some(id)
+    }
+
+    /// Returns whether the fate of a missing task depends on the agent of its replacement.
+    fn is_return_contested(&self, id: &str) -> bool {
+        let Some(name) = TaskName::parse(id) else { return false };
+        self.state.job(name.job).is_some_and(|job| job.return_depends_on_connections(name.key, id))
+    }
+
+    /// A failed request for the agents ends the delay only if the decision no longer depends on them.
+    fn is_delay_over(&self, id: &str, since: Time) -> bool {
+        self.inventory.is_settled_since(since)
+            && (self.inventory.unavailability().is_none() || !self.is_return_contested(id))
     }
 
     pub(crate) fn handle_delayed_updates(&mut self, now: Time) {
         if !self.subscription.is_up() {
             return;
         }
-        let due = self.returning_tasks.extract_if(.., |_, it| self.inventory.is_settled_since(it.since));
-        for (id, delayed) in Vec::from_iter(due) {
+        for (id, delayed) in take(&mut self.returning_tasks) {
+            if !self.is_delay_over(&id, delayed.since) {
+                // The inventory drops the requirement at each failure.
+                self.inventory.require_since(delayed.since);
+                self.returning_tasks.insert(id, delayed);
+                continue;
+            }
             if let Some(name) = TaskName::parse(&id)
                 && let Some(job) = self.state.jobs.get_mut(name.job)
                 && let Some(instance) = job.instances.get_mut(&name.key)

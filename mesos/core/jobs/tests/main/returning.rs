@@ -84,10 +84,64 @@ fn task_that_must_run_alone_is_killed() {
     assert_eq!(harness.tasks(), [replacement]);
 }
 
-#[test]
-fn task_is_killed_if_the_agents_cannot_be_read() {
-    let (mut harness, _, replacement) = replaced("env.A = 'a'");
+/// Returns a service whose original task has returned while the agents cannot be read, that task and its replacement.
+fn returned_without_agents() -> (Harness, String, String) {
+    let (mut harness, original, replacement) = replaced("env.A = 'a'");
     harness.cluster.fails_inventory = true;
+    harness.set("a", Condition::Normal).run(60);
+    assert_eq!(harness.placement(), "a b");
+    (harness, original, replacement)
+}
+
+#[test]
+fn task_is_killed_only_when_the_agents_can_be_read_again() {
+    let (mut harness, _, replacement) = returned_without_agents();
+    harness.cluster.fails_inventory = false;
+    harness.run(3);
+    assert_eq!(harness.tasks(), [replacement]);
+}
+
+#[test]
+fn new_leader_that_finds_a_returned_task_chooses_only_when_the_agents_can_be_read() {
+    let (mut harness, ..) = returned_without_agents();
+    harness.fail_over(1).run(60);
+    assert_eq!(harness.placement(), "a b");
+    harness.cluster.fails_inventory = false;
+    let fewest_healthy = harness.run(3);
+    assert_eq!((harness.tasks().len(), fewest_healthy), (1, 1));
+}
+
+#[test]
+fn task_takes_over_from_a_lost_replacement_while_the_agents_cannot_be_read() {
+    let (mut harness, original, _) = returned_without_agents();
+    harness.set("b", Condition::Disconnected).run(60);
+    harness.set("b", Condition::Unreachable).run(3);
+    assert_eq!(harness.cluster.tasks_on("a"), [original]);
+    assert_eq!((harness.summary().healthy, harness.launches().len()), (1, 2));
+}
+
+#[test]
+fn stopping_the_job_stops_both_tasks_while_the_agents_cannot_be_read() {
+    for purge in [false, true] {
+        let (mut harness, ..) = returned_without_agents();
+        harness.change(Change::Stop { purge }).run(10);
+        assert_eq!(harness.tasks().len(), 0, "purge: {purge}");
+    }
+}
+
+#[test]
+fn new_leader_keeps_both_tasks_while_the_agents_cannot_be_read() {
+    let (mut harness, ..) = replaced("env.A = 'a'");
+    return_while_replacement_is_disconnected(&mut harness);
+    harness.cluster.fails_inventory = true;
+    harness.fail_over(1).run(120);
+    assert_eq!(harness.placement(), "a b");
+}
+
+#[test]
+fn task_is_killed_if_the_master_never_lists_its_agents() {
+    let (mut harness, _, replacement) = replaced("env.A = 'a'");
+    harness.cluster.lacks_inventory = true;
     harness.set("a", Condition::Normal).run(1);
     assert_eq!(harness.tasks(), [replacement]);
 }
