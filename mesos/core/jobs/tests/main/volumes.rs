@@ -84,6 +84,17 @@ fn instance_does_not_return_to_a_released_volume_that_its_old_task_still_uses() 
 }
 
 #[test]
+fn instance_does_not_return_to_a_released_volume_on_a_renamed_host() {
+    let mut harness = started(&["a"], 1);
+    harness.cluster.kill_delay = Duration::from_secs(50);
+    harness.set("a", Condition::Unreachable).run(10);
+    harness.change(Change::Release { instance: 0 }).run(10);
+    harness.cluster.hostname_suffix = ".example";
+    harness.set("a", Condition::Normal).run(60);
+    assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0));
+}
+
+#[test]
 fn changed_path_is_rejected_unless_the_file_keeps_the_data_or_the_operator_allows_it() {
     for is_purged in [false, true] {
         let mut harness = started(&["a"], 1);

@@ -114,6 +114,8 @@ pub(crate) struct Model {
     /// The total resources by name. The first letter of a name is the agent's zone, and the hostname is the name
     /// without a trailing `+`.
     pub(crate) agents: BTreeMap<String, Resources>,
+    /// What is appended to every hostname.
+    pub(crate) hostname_suffix: &'static str,
     conditions: BTreeMap<String, Condition>,
     reconnections: BTreeMap<String, Time>,
     pub(crate) tasks: BTreeMap<String, Running>,
@@ -427,7 +429,7 @@ impl Model {
             let offer = roles.iter().find(is_wanted).map(|role| Offer {
                 id: format!("{agent} {role}").into(),
                 agent_id: agent.as_str().into(),
-                hostname: hostname(agent),
+                hostname: hostname(agent) + self.hostname_suffix,
                 attributes: attributes(agent),
                 resources: self.offerable(agent, role, &offers).to_protos(),
                 allocation_info: Some(resource::AllocationInfo { role: Some(role.to_string()) }),
@@ -630,7 +632,7 @@ impl Model {
             let id = Some(name.as_str().into());
             let info = AgentInfo {
                 id,
-                hostname: hostname(name),
+                hostname: hostname(name) + self.hostname_suffix,
                 attributes: attributes(name),
                 ..AgentInfo::default()
             };
