@@ -13,7 +13,7 @@ use mesos_daemon::security::effective_flags;
 use mesos_daemon::webui;
 use mesos_discovery::DEAD_PORTS_HEADER;
 use mesos_jobs::spec::FILE_BYTES_MAX;
-use mesos_jobs::view::{Endpoint, Status};
+use mesos_jobs::view::{DrainQuery, Endpoint, Status};
 use mesos_jobs::{Change, Error, ErrorCode, Permission, Scheduler, Spec, Volumes};
 use serde_json::{Value, json};
 use stout::Time;
@@ -29,6 +29,9 @@ const REQUESTS_MAX: usize = 1000;
 /// The same for the route at which every agent keeps a request open.
 const AGENTS_MAX: usize = 100_000;
 const FEED_ROUTE: &str = "v1/discovery";
+/// Changes nothing, and uses POST because the agents of a large drain do not fit into a URL.
+const LARGE_DRAIN_ROUTE: &str = "v1/drain-verdict";
+const LARGE_DRAIN_BYTES_MAX: usize = 4 << 20;
 
 #[derive(Clone)]
 pub(crate) struct Api {
@@ -79,6 +82,10 @@ impl Process for Api {
         let help =
             "Returns the services that a drain would interrupt. Query parameter: agents, as a list of IDs.";
         self.add(cx, get_json("DrainVerdict").required_query(&["agents"]), "v1/drain", help, Self::drain);
+        let help =
+            "Returns the services that a drain would interrupt, for more agents than fit into a URL (POST).";
+        let large_drain = post_json("DrainQuery").returns(JSON, "DrainVerdict");
+        self.add(cx, large_drain, LARGE_DRAIN_ROUTE, help, Self::large_drain);
         let help = "Returns the changes of the DNS records, for agents. It waits up to 20 seconds for one.";
         self.add(cx, get_json("DiscoveryUpdate").query(&["after"]), FEED_ROUTE, help, Self::discovery);
         let with_file = post_json("JobFile").query(&["change_volumes"]);
@@ -110,16 +117,17 @@ impl Api {
     {
         let api = self.clone();
         let method = operation.method();
-        let (realm, requests_max) = match path {
-            FEED_ROUTE => (AGENTS, AGENTS_MAX),
-            _ if Method::GET == method => (READONLY, REQUESTS_MAX),
-            _ => (READWRITE, REQUESTS_MAX),
+        let (realm, requests_max, body_bytes_max) = match path {
+            FEED_ROUTE => (AGENTS, AGENTS_MAX, FILE_BYTES_MAX),
+            LARGE_DRAIN_ROUTE => (READONLY, REQUESTS_MAX, LARGE_DRAIN_BYTES_MAX),
+            _ if Method::GET == method => (READONLY, REQUESTS_MAX, FILE_BYTES_MAX),
+            _ => (READWRITE, REQUESTS_MAX, FILE_BYTES_MAX),
         };
         let route = Route::new(path)
             .help(help)
             .operations(&[operation])
             .realm(realm)
-            .body_bytes_max(FILE_BYTES_MAX)
+            .body_bytes_max(body_bytes_max)
             .concurrent_max(requests_max);
         cx.serve_with(route, move |request| {
             requests::logged(request, |request| {
@@ -264,10 +272,22 @@ impl Api {
                 "agents: expected the IDs of agents, separated by commas",
             ));
         }
+        self.drain_verdict(&request, agents).await
+    }
+
+    async fn large_drain(self, request: Request) -> Outcome {
+        let DrainQuery { agents } = serde_json::from_slice(&request.body).map_err(invalid_body)?;
+        if agents.is_empty() || agents.iter().any(String::is_empty) {
+            return Err(error(ErrorCode::InvalidRequest, "agents: expected the IDs of agents"));
+        }
+        self.drain_verdict(&request, agents).await
+    }
+
+    async fn drain_verdict(&self, request: &Request, agents: Vec<String>) -> Outcome {
         self.server.read_agents_for_drain(agents.clone()).await;
-        let verdict = self
-            .read(&request, VIEW, move |jobs, visible, now| Ok(jobs.drain_verdict(&agents, visible, now)));
-        respond(&request, verdict.await?)
+        let verdict =
+            self.read(request, VIEW, move |jobs, visible, now| Ok(jobs.drain_verdict(&agents, visible, now)));
+        respond(request, verdict.await?)
     }
 
     async fn plan(self, request: Request) -> Outcome {
@@ -287,15 +307,13 @@ impl Api {
     }
 
     async fn act(self, request: Request) -> Outcome {
-        let invalid =
-            |cause: serde_json::Error| error(ErrorCode::InvalidRequest, format!("invalid request: {cause}"));
         let body = match request.body.trim_ascii() {
             [] => b"{}",
             body => body,
         };
         let action = parameter(&request, "action");
-        let arguments = Value::Object(serde_json::from_slice(body).map_err(invalid)?);
-        let change = serde_json::from_value(json!({ &action: arguments })).map_err(invalid)?;
+        let arguments = Value::Object(serde_json::from_slice(body).map_err(invalid_body)?);
+        let change = serde_json::from_value(json!({ &action: arguments })).map_err(invalid_body)?;
         self.change(&request, parameter(&request, "name"), change, &format!("{action} {arguments}")).await
     }
 
@@ -342,6 +360,10 @@ async fn index(server: Server, request: Request) -> Response {
         ("/jobs/", _) => Response::temporary_redirect("../jobs"),
         _ => Response::not_found(),
     }
+}
+
+fn invalid_body(cause: serde_json::Error) -> Response {
+    error(ErrorCode::InvalidRequest, format!("invalid request: {cause}"))
 }
 
 fn parameter(request: &Request, name: &str) -> String {

@@ -233,7 +233,12 @@ fn drain_counts_on_a_task_only_when_its_agent_is_back_and_has_reported() {
     let connected = agents.as_array().unwrap().iter().find(|agent| agent["active"] == true).unwrap();
     let id = connected["id"].as_str().unwrap();
     let drain = format!("maintenance drain {id} {server}");
-    shell.fails(&drain, "a task on a disconnected agent counts again");
+    // So many IDs do not fit into a URL.
+    let large = shell.command(&format!("maintenance drain {} {server}", [id; 300].join(" ")));
+    let mut large = Daemon::spawn(shell.scratch, "large", large);
+    let refusal = "a task on a disconnected agent counts again";
+    shell.fails(&drain, refusal);
+    assert!(!large.wait().success() && large.log().contains(refusal), "{}", large.log());
     cluster.restart_agent(0);
     cluster.until_agents(2);
     Shell::of(&cluster).output(&drain);

@@ -84,6 +84,7 @@ def use_jobs(jobs):
     jobs.call("get", "/jobs/v1/endpoints", format="prometheus")
     jobs.call("get", "/jobs/v1/discovery")
     jobs.call("get", "/jobs/v1/drain", agents="a,b")
+    jobs.call("post", "/jobs/v1/drain-verdict", {"agents": ["a", "b"]})
     jobs.call("get", "/jobs/v1/jobs/{name}/runs/{run}", name="once", run=1)
     jobs.call("post", "/jobs/v1/jobs/{name}/{action}", {"count": 1}, name="web", action="scale")
     jobs.call("get", "/jobs/v1/history/{name}", name="web")

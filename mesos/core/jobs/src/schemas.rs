@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use crate::Change;
 use crate::view::{
-    BrokenJob, Definition, DrainVerdict, Endpoint, Explanation, History, Plan, ServerStatus, Status,
+    BrokenJob, Definition, DrainQuery, DrainVerdict, Endpoint, Explanation, History, Plan, ServerStatus,
+    Status,
 };
 
 fn schemas() -> Value {
@@ -13,7 +14,7 @@ fn schemas() -> Value {
         SchemaSettings::draft2020_12().with(|it| it.definitions_path = "/components/schemas".into());
     let mut generator = settings.clone().for_serialize().into_generator();
     generator.subschema_for::<(Status, ServerStatus, Plan, Endpoint, DrainVerdict, History)>();
-    generator.subschema_for::<(BrokenJob, Explanation, Definition)>();
+    generator.subschema_for::<(BrokenJob, Explanation, Definition, DrainQuery)>();
     let mut all = generator.take_definitions(true);
     all.values_mut().for_each(merge_constants);
     let mut inline = settings.with(|it| it.inline_subschemas = true).into_generator();

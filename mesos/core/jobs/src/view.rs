@@ -9,7 +9,7 @@ mod render;
 use std::collections::BTreeMap;
 use std::fmt;
 
-pub use drain::{DrainEffect, DrainVerdict, Interruption, Migration, Move};
+pub use drain::{DrainEffect, DrainQuery, DrainVerdict, Interruption, Migration, Move};
 pub use explanation::{BrokenJob, Explanation, InstanceEvent, OutputLocation};
 pub use history::{Definition, History, StoredVersion, VersionResult};
 use serde::{Deserialize, Serialize};

@@ -20,6 +20,17 @@ const ROLE: &str = "job server";
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 const PROBE_INTERVAL: Duration = Duration::from_millis(200);
 
+/// What a request does on the server.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Access {
+    /// A GET request.
+    Read,
+    /// A POST request that changes nothing.
+    Query,
+    /// Any other POST request.
+    Write,
+}
+
 pub(crate) struct Client {
     servers: Vec<Api>,
     pub(super) timeout: Duration,
@@ -67,11 +78,11 @@ impl Client {
 
     /// Returns the job log as one entry.
     pub(crate) async fn backup(&self) -> Result<Vec<u8>> {
-        Ok(self.request(Method::POST, "backup", "").await?.into())
+        Ok(self.request(Access::Write, "backup", "").await?.into())
     }
 
     pub(crate) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
-        decode(&self.request(Method::GET, path, "").await?)
+        decode(&self.request(Access::Read, path, "").await?)
     }
 
     /// Like [`get`](Self::get), for a route that release 0.1.2 lacks.
@@ -83,12 +94,17 @@ impl Client {
     }
 
     pub(super) async fn post<T: DeserializeOwned>(&self, path: &str, body: &str) -> Result<T> {
-        decode(&self.request(Method::POST, path, body).await?)
+        decode(&self.request(Access::Write, path, body).await?)
     }
 
-    async fn request(&self, method: Method, path: &str, body: &str) -> Result<String> {
+    /// Like [`get`](Self::get), with the arguments in the body.
+    pub(super) async fn query<T: DeserializeOwned>(&self, path: &str, body: &str) -> Result<T> {
+        decode(&self.request(Access::Query, path, body).await?)
+    }
+
+    async fn request(&self, access: Access, path: &str, body: &str) -> Result<String> {
         let path = format!("/jobs/v1/{path}");
-        let response = retry_without_leader(ROLE, self.timeout, || self.try_each(&method, &path, body)).await;
+        let response = retry_without_leader(ROLE, self.timeout, || self.try_each(access, &path, body)).await;
         let response = response.map_err(|error| match (error.downcast_ref(), error.downcast_ref()) {
             (Some(not_found @ NotFound { text, .. }), _) if is_about_job(not_found) => {
                 NoJob(text.clone()).into()
@@ -101,22 +117,22 @@ impl Client {
         Ok(String::from_utf8(response?)?)
     }
 
-    async fn send(&self, server: &Api, method: &Method, path: &str, body: &str) -> Result<Vec<u8>> {
+    async fn send(&self, server: &Api, access: Access, path: &str, body: &str) -> Result<Vec<u8>> {
+        let method = if access == Access::Read { Method::GET } else { Method::POST };
         let limit =
-            if method == Method::GET && self.servers.len() > 1 { SEARCH_TIMEOUT } else { Duration::MAX };
+            if access != Access::Write && self.servers.len() > 1 { SEARCH_TIMEOUT } else { Duration::MAX };
         let sent =
-            timeout(limit, server.send_to_leader(method.clone(), path, &HeaderMap::new(), body.as_bytes()))
-                .await;
+            timeout(limit, server.send_to_leader(method, path, &HeaderMap::new(), body.as_bytes())).await;
         let (leader, response) =
             sent.map_err(|_| RequestError::NoLeader("the job server did not respond".to_owned()))??;
         leader.read(response).await
     }
 
     /// Goes on to the next server only if that cannot repeat a change.
-    async fn try_each(&self, method: &Method, path: &str, body: &str) -> Result<Vec<u8>> {
+    async fn try_each(&self, access: Access, path: &str, body: &str) -> Result<Vec<u8>> {
         let mut failure = anyhow!("no job server is configured");
         for server in &self.servers {
-            let error = match self.send(server, method, path, body).await {
+            let error = match self.send(server, access, path, body).await {
                 Ok(response) => return Ok(response),
                 Err(error) => error,
             };

@@ -83,7 +83,7 @@ impl<'a> JobSearch<'a> {
             return Ok(None);
         }
         let affected = self.connect().await?;
-        match affected.verdicts().await {
+        match affected.verdict().await {
             Ok(_) => Ok(Some(affected)),
             Err(error) if is_vacated => Err(error),
             Err(error) => self.go_on_unchecked(&error).map(|()| None),

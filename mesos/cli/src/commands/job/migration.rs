@@ -9,8 +9,8 @@ use mesos_daemon::requests::encode;
 use mesos_jobs::Rollout;
 use mesos_jobs::spec::Kind;
 use mesos_jobs::view::{
-    DrainEffect, DrainVerdict, InstanceState, InstanceStatus, Interruption, Move, ServerStatus, Status,
-    Summary,
+    DrainEffect, DrainQuery, DrainVerdict, InstanceState, InstanceStatus, Interruption, Move, ServerStatus,
+    Status, Summary,
 };
 use serde_json::{Value, json};
 
@@ -24,8 +24,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const MASTER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The longest list of agents that is sent in a URL.
 const QUERY_BYTES_MAX: usize = 8000;
-/// A number of agent IDs that fit into it.
-const AGENTS_PER_QUERY: usize = 100;
 
 /// The jobs that have tasks on the agents of a drain.
 pub(crate) struct Affected {
@@ -124,17 +122,11 @@ impl Affected {
     }
 
     /// Returns the services that killing the agents' tasks now would interrupt.
-    pub(crate) async fn interruptions(&mut self) -> Result<Vec<Interruption>> {
+    pub(crate) async fn interruptions(&self) -> Result<Vec<Interruption>> {
         let all = [self.agents.as_slice(), &self.draining].concat();
-        let mut found = match self.verdict(&all).await? {
+        let mut found = match self.verdict_on(&all).await? {
             Some(verdict) => verdict.interruptions,
-            None => {
-                // A verdict on a part of the agents still makes the server notice the drain lock.
-                if !self.verdicts().await?.is_empty() {
-                    self.refresh().await?;
-                }
-                self.jobs.iter().filter_map(|job| job.interruption(&all)).collect()
-            }
+            None => self.jobs.iter().filter_map(|job| job.interruption(&all)).collect(),
         };
         if !self.draining.is_empty() {
             found.retain(|interruption| self.has_running_instance(&interruption.job));
@@ -147,34 +139,32 @@ impl Affected {
         rows.any(|row| row.state == InstanceState::Running && self.is_drained(row))
     }
 
-    /// Returns `None` for too many agents, and for a server before release 0.1.3.
-    async fn verdict(&self, agents: &[String]) -> Result<Option<DrainVerdict>> {
-        let path = format!("drain?agents={}", encode(&agents.join(",")));
-        if path.len() > QUERY_BYTES_MAX {
-            return Ok(None);
-        }
-        if let Some(verdict) = self.verdict_at(&path).await? {
+    /// Returns the verdict on the agents of this drain, or `None` from a server before release 0.1.3.
+    pub(super) async fn verdict(&self) -> Result<Option<DrainVerdict>> {
+        self.verdict_on(&self.agents).await
+    }
+
+    async fn verdict_on(&self, agents: &[String]) -> Result<Option<DrainVerdict>> {
+        if let Some(verdict) = self.request_verdict(agents).await? {
             return Ok(Some(verdict));
         }
         // A server that is starting has no routes at all, and must not pass for an older one.
         self.client.get::<Value>("jobs").await?;
-        self.verdict_at(&path).await
+        self.request_verdict(agents).await
     }
 
-    async fn verdict_at(&self, path: &str) -> Result<Option<DrainVerdict>> {
-        match self.client.get(path).await {
+    async fn request_verdict(&self, agents: &[String]) -> Result<Option<DrainVerdict>> {
+        let path = format!("drain?agents={}", encode(&agents.join(",")));
+        let response = if path.len() <= QUERY_BYTES_MAX {
+            self.client.get(&path).await
+        } else {
+            let body = serde_json::to_string(&DrainQuery { agents: agents.to_vec() })?;
+            self.client.query("drain-verdict", &body).await
+        };
+        match response {
             Err(error) if error.is::<NotFound>() => Ok(None),
             verdict => verdict.map(Some),
         }
-    }
-
-    /// Returns a verdict for each group of agents that fits into a request.
-    pub(super) async fn verdicts(&self) -> Result<Vec<DrainVerdict>> {
-        let mut verdicts = Vec::new();
-        for agents in self.agents.chunks(AGENTS_PER_QUERY) {
-            verdicts.extend(self.verdict(agents).await?);
-        }
-        Ok(verdicts)
     }
 
     /// Moves the services' tasks without volumes off the agents, which must be deactivated, and waits for batch tasks.
@@ -262,7 +252,7 @@ impl Affected {
 
     /// Describes the services that have left the agents, but are not yet healthy elsewhere.
     async fn unfinished_moves(&mut self) -> Result<Vec<String>> {
-        let moves: Vec<_> = self.verdicts().await?.into_iter().flat_map(|verdict| verdict.moves).collect();
+        let moves = self.verdict().await?.unwrap_or_default().moves;
         for Move { job, indices, .. } in &moves {
             self.awaited.entry(job.clone()).or_default().extend(indices);
         }

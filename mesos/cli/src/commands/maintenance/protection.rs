@@ -118,7 +118,7 @@ struct Findings {
 impl Findings {
     /// Returns `None` if no job has a task on the agents.
     async fn read(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<Option<Self>> {
-        let Some(mut affected) = jobs.with_tasks().await? else { return Ok(None) };
+        let Some(affected) = jobs.with_tasks().await? else { return Ok(None) };
         let mut interruptions = affected.interruptions().await?;
         interruptions.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
         Ok(Some(Self { affected, interruptions }))

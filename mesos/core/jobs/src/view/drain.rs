@@ -13,6 +13,15 @@ use crate::job::Job;
 use crate::scheduler::Scheduler;
 use crate::spec::Kind;
 
+/// A request for a [`DrainVerdict`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct DrainQuery {
+    /// The IDs of the agents to drain.
+    pub agents: Vec<String>,
+}
+
 /// The effect of a drain on the jobs that the caller may view.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -204,6 +213,9 @@ impl Scheduler {
                 continue;
             }
             let Ok(mut status) = self.status(&job.spec().name, visible, now) else { continue };
+            // The list of a large drain would be searched once for each instance.
+            let used: BTreeSet<_> = status.instances.iter().filter_map(|row| row.agent_id.as_ref()).collect();
+            let agents = &Vec::from_iter(used.intersection(&drained).copied().cloned());
             job.anticipate_stops(&mut status, agents);
             let is_certain = status.interruption(agents).is_some_and(|it| it.breaks_min_healthy);
             job.discount_unreported(&mut status, agents, &self.inventory, now);
