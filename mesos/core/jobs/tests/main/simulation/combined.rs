@@ -317,6 +317,7 @@ impl Operator<'_> {
             "explain",
             "problems",
             "drain",
+            "drain-verdict",
             "endpoints",
             "discovery",
             "runs",
