@@ -167,7 +167,12 @@ impl Job {
                 }
                 let name = TaskName { job: &spec.name, key, serial: *placement.launches, member: None };
                 let offered = &mut placement.offers.agents[position];
+                let may_meet_released_volumes =
+                    placement.inventory.is_unsupported() && self.would_return_to_host(key.index, offered);
                 self.launch(name, &definition, placement.framework_id, offered, claim, step.now);
+                if let Some(task) = self.instances.get_or_add(key).tasks_mut().last() {
+                    task.may_meet_released_volumes = may_meet_released_volumes;
+                }
                 if self.awaits_digests(&version) {
                     // The next pass records the demand of the others.
                     self.add_demand(&spec.role, since);

@@ -235,6 +235,7 @@ impl Job {
 
     pub(crate) fn record_exit(&mut self, key: Key, task: &Task, status: &TaskStatus, now: Time) {
         self.keep_room_of_lost_task(key, task, Presence::of(status) == Presence::Terminated);
+        self.unpin_after_rejection(key.index, task, status);
         let kind = kind_of_end(task, status, self.is_service());
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.renew_request();

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{TaskState, TaskStatus};
 use stout::Time;
 
 use crate::change::Volumes;
@@ -55,6 +57,26 @@ impl Job {
             used,
             inherited: None,
         })
+    }
+
+    /// Returns whether an instance would get new volumes on a host where it has released some.
+    pub(crate) fn would_return_to_host(&self, index: u32, offered: &Offered) -> bool {
+        self.pin(index).is_none()
+            && self.released(index).is_some_and(|hosts| hosts.contains(&offered.hostname))
+    }
+
+    /// Forgets the agent of a task whose volumes the master may not have created. Without an inventory, a released
+    /// volume that a task still uses shows only as such a rejection, and it would later pass for the new one.
+    pub(crate) fn unpin_after_rejection(&mut self, index: u32, task: &Task, status: &TaskStatus) {
+        let is_invalid = matches!(status.reason(), Reason::TaskInvalid | Reason::TaskGroupInvalid);
+        let is_rejected =
+            task.phase == Phase::Staging && (is_invalid || status.state() == TaskState::TaskDropped);
+        if task.may_meet_released_volumes
+            && is_rejected
+            && let Some(owner) = self.instances.get_mut(&Key::permanent(index))
+        {
+            owner.edit().pin.take_if(|pin| pin.agent == task.agent && pin.used.is_empty());
+        }
     }
 
     /// Marks an instance's volumes on a host as stale, with their tasks up to a serial number.

@@ -84,6 +84,19 @@ fn instance_does_not_return_to_a_released_volume_that_its_old_task_still_uses() 
 }
 
 #[test]
+fn instance_does_not_return_to_a_released_volume_if_the_master_has_no_inventory() {
+    let mut harness = started(&["a"], 1);
+    harness.cluster.lacks_inventory = true;
+    harness.fail_over(1).run(10);
+    harness.cluster.kill_delay = Duration::from_secs(50);
+    harness.set("a", Condition::Unreachable).run(10);
+    harness.change(Change::Release { instance: 0 }).run(10);
+    harness.set("a", Condition::Normal).run(300);
+    assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0));
+    assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
+}
+
+#[test]
 fn instance_does_not_return_to_a_released_volume_on_a_renamed_host() {
     let mut harness = started(&["a"], 1);
     harness.cluster.kill_delay = Duration::from_secs(50);

@@ -164,6 +164,8 @@ pub(crate) struct Model {
     pub(crate) lacks_inventory: bool,
     /// Whether requests for the inventory fail, although the subscription works.
     pub(crate) fails_inventory: bool,
+    /// Whether requests for the inventory get no response.
+    pub(crate) ignores_inventory: bool,
     /// Whether the master lists no framework, as a new one that has not heard of any task.
     pub(crate) is_framework_hidden: bool,
     /// The features that each agent lacks.
@@ -521,9 +523,15 @@ impl Model {
         let offer = &accept.offer_ids[0].value;
         let (agent, role) = offer.split_once(' ').unwrap();
         let mut tasks = Vec::new();
+        let mut has_duplicate_volume = false;
         for operation in accept.operations {
             let total = self.agents.get_mut(agent).unwrap();
             for volume in operation.create.unwrap_or_default().volumes {
+                let id = &volume.disk.as_ref().unwrap().persistence.as_ref().unwrap().id;
+                if self.lacks_inventory && total.iter().any(|it| it.persistence_id() == Some(id)) {
+                    has_duplicate_volume = true;
+                    continue;
+                }
                 *total -= &Resources::parse(&format!("disk:{}", volume.scalar.unwrap().value), "*").unwrap();
                 *total += Resources::from_protos([volume]).unwrap();
             }
@@ -554,6 +562,10 @@ impl Model {
         }
         self.filter(offer, accept.filters);
         for info in tasks {
+            if has_duplicate_volume {
+                self.end_task(&info.task_id.value, TaskState::TaskError, Some(Reason::TaskInvalid));
+                continue;
+            }
             self.start(&info.task_id.value, agent);
             self.launches.push((self.now.as_secs(), info));
         }
@@ -578,6 +590,9 @@ impl Model {
 
     pub(crate) fn send_inventory(&mut self, scope: Scope) {
         self.inventory_requests.push(scope);
+        if self.ignores_inventory {
+            return;
+        }
         let response = if self.is_down || self.fails_inventory {
             Err(InventoryError::Unavailable("no master".to_owned()))
         } else if self.lacks_inventory {
