@@ -121,6 +121,11 @@ async fn locate(node: &Node, master: &str) -> Result<String, Error> {
     }
 }
 
+/// Returns whether repeating the request would not help.
+fn is_refusal(status: StatusCode) -> bool {
+    status.is_client_error() && !matches!(status, StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS)
+}
+
 struct Reader {
     client: http::Client,
     /// Whether masters are identified by their IP addresses.
@@ -142,7 +147,7 @@ impl Reader {
         let body = response.bytes(ERROR_BYTES_MAX).await.unwrap_or_default();
         let text = format!("the master responded with {status} {}", String::from_utf8_lossy(&body).trim());
         let text = text.trim_end().to_owned();
-        Err(if status.is_client_error() { Error::Refused(text) } else { Error::Unavailable(text) })
+        Err(if is_refusal(status) { Error::Refused(text) } else { Error::Unavailable(text) })
     }
 
     async fn get_from_leader(&self, master: String) -> Result<ClientResponse, Error> {
@@ -177,5 +182,17 @@ impl Reader {
         let url = format!("{master}{target}");
         let response = self.client.request(Method::GET, &url, self.headers.clone(), "").await;
         response.map_err(|error| Error::Unavailable(describe(&error)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rate_limit_timeout_and_server_error_are_temporary() {
+        let refuses = |code| is_refusal(StatusCode::from_u16(code).unwrap());
+        assert_eq!([401, 403, 404].map(refuses), [true; 3]);
+        assert_eq!([408, 429, 500, 503].map(refuses), [false; 4]);
     }
 }
