@@ -102,6 +102,8 @@ pub(crate) struct Inventory {
     next_request_at: Time,
     /// The failure of the latest request.
     error: Option<InventoryError>,
+    /// When the latest request that failed was sent.
+    failed_at: Time,
     /// When the agents were requested.
     read_at: Option<Time>,
     agents: BTreeMap<String, KnownAgent>,
@@ -155,9 +157,14 @@ impl Inventory {
         self.required_since = self.required_since.max(Some(now));
     }
 
-    /// Returns whether the agents have been read since a time, or cannot be read at the moment.
+    /// Returns whether the agents have been read since a time, or cannot be read at the moment. A refusal is not
+    /// retried by itself, so it answers only for the time before its request.
     pub(crate) fn is_settled_since(&self, since: Time) -> bool {
-        self.error.is_some() || self.read_at.is_some_and(|read_at| read_at >= since)
+        match self.error {
+            Some(InventoryError::Unavailable(_)) => true,
+            Some(InventoryError::Unsupported(_)) => self.failed_at >= since,
+            None => self.read_at.is_some_and(|read_at| read_at >= since),
+        }
     }
 
     /// Returns whether the quotas have never been read, although the master may have some.
@@ -191,8 +198,9 @@ impl Inventory {
         self.next_request_at = now + RETRY_DELAY;
     }
 
-    pub(crate) fn record_error(&mut self, error: InventoryError) {
+    pub(crate) fn record_error(&mut self, error: InventoryError, requested_at: Time) {
         self.error = Some(error);
+        self.failed_at = requested_at;
     }
 
     pub(crate) fn record_agents(

@@ -116,7 +116,7 @@ impl Scheduler {
                 }
             }
             Err(error @ InventoryError::Unavailable(_)) => {
-                self.inventory.record_error(error);
+                self.inventory.record_error(error, sent.at);
                 return self.inventory.retry_later(sent.scope, now);
             }
             Err(error @ InventoryError::Unsupported(_)) => {
@@ -126,8 +126,11 @@ impl Scheduler {
                          {error}"
                     ));
                     self.compare_with_master(&[], Vec::new(), now);
+                } else if !self.inventory.is_unsupported() {
+                    self.step
+                        .warn(format!("cannot read the agents, so disconnections go unnoticed: {error}"));
                 }
-                self.inventory.record_error(error);
+                self.inventory.record_error(error, sent.at);
             }
         }
         // A role at its quota is offered one agent at a time, and a revival makes the master begin again.

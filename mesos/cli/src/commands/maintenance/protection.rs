@@ -168,7 +168,11 @@ fn check(jobs: &JobSearch<'_>, found: Vec<Interruption>) -> anyhow::Result<()> {
         bail!("nothing was drained, because {}; {advice}", reasons.join(", and "));
     }
     for interruption in found {
-        jobs.warn(&interruption.message);
+        if interruption.is_in_doubt {
+            jobs.go_on_despite(&interruption.message)?;
+        } else {
+            jobs.warn(&interruption.message);
+        }
     }
     Ok(())
 }

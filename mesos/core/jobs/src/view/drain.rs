@@ -94,7 +94,7 @@ pub struct Interruption {
     pub breaks_min_healthy: bool,
     /// Whether its volumes keep a migration from preventing this.
     pub is_pinned: bool,
-    /// Whether it breaks `min_healthy` only because of tasks on agents that are disconnected or have just reconnected.
+    /// Whether `breaks_min_healthy` may be wrong, because the state of the tasks on other agents is not known.
     #[serde(default)]
     pub is_in_doubt: bool,
 }
@@ -167,6 +167,23 @@ impl Status {
         let message = format!("job {name} would have {left} of {count} instances healthy{consequence}");
         Some(Interruption { job: name.clone(), message, breaks_min_healthy, is_pinned, is_in_doubt: false })
     }
+
+    /// Returns a warning if `min_healthy` would depend on tasks whose agents may be disconnected.
+    fn unverified_minimum(&self, agents: &[String]) -> Option<Interruption> {
+        let is_interrupted = |row: &&InstanceStatus| row.state == InstanceState::Running && row.is_on(agents);
+        let interrupted = || self.instances.iter().filter(is_interrupted);
+        let name = &self.summary.name;
+        (interrupted().next().is_some() && self.spec.min_healthy(self.spec.count) > 0).then(|| Interruption {
+            job: name.clone(),
+            message: format!(
+                "job {name} may go below its min_healthy, because the master does not tell the job server which \
+                 agents are connected; see the job server's log"
+            ),
+            breaks_min_healthy: false,
+            is_pinned: interrupted().any(|row| !self.can_move(row)),
+            is_in_doubt: true,
+        })
+    }
 }
 
 impl Job {
@@ -219,6 +236,13 @@ impl Scheduler {
             job.anticipate_stops(&mut status, agents);
             let is_certain = status.interruption(agents).is_some_and(|it| it.breaks_min_healthy);
             job.discount_unreported(&mut status, agents, &self.inventory, now);
+            if job.limits_drains()
+                && self.inventory.is_unsupported()
+                && !is_certain
+                && let Some(warning) = status.unverified_minimum(agents)
+            {
+                verdict.interruptions.push(warning);
+            }
             if let Some(mut interruption) = status.interruption(agents) {
                 if interruption.breaks_min_healthy && !is_certain {
                     interruption.is_in_doubt = true;

@@ -162,6 +162,18 @@ fn drain_awaits_the_reports_of_an_agent_whose_disconnection_went_unnoticed() {
 }
 
 #[test]
+fn drain_warns_while_the_master_refuses_the_agents_and_asks_again_each_time() {
+    let mut harness = pair("parallel = 1");
+    harness.cluster.lacks_inventory = true;
+    assert!(refusals_to_drain_a(harness.set("b", Condition::Disconnected)).is_empty());
+    let verdict = harness.scheduler.drain_verdict(&["a".to_owned()], &|_| true, harness.now());
+    let [warning] = &verdict.interruptions[..] else { panic!("{verdict:?}") };
+    assert!(warning.is_in_doubt && warning.message.contains("may go below its min_healthy"), "{warning:?}");
+    harness.cluster.lacks_inventory = false;
+    assert_eq!(refusals_to_drain_a(&mut harness).len(), 1);
+}
+
+#[test]
 fn drain_counts_on_no_task_if_the_agents_cannot_be_read() {
     for has_restarted in [false, true] {
         let mut harness = pair("parallel = 1");
