@@ -168,7 +168,10 @@ impl Job {
         // The master has forgotten the kills of the unreachable agent.
         task.pending_kills.clear();
         // The first of two duplicates is kept, which is to be the replacement if it turns out to be alive.
-        let is_last = is_awaited_successor || is_replacement_in_doubt && task.is_current(revision);
+        let is_unconfirmed = |other: &Task| other.stays_healthy() && other.unconfirmed_since.is_some();
+        let may_be_replaced =
+            is_replacement_in_doubt || is_service && instance.tasks.iter().any(is_unconfirmed);
+        let is_last = is_awaited_successor || may_be_replaced && task.is_current(revision);
         let position = if is_last { instance.tasks.len() } else { 0 };
         instance.edit().tasks.insert(position, task);
         None

@@ -103,12 +103,12 @@ fn task_is_killed_only_when_the_agents_can_be_read_again() {
 
 #[test]
 fn new_leader_that_finds_a_returned_task_chooses_only_when_the_agents_can_be_read() {
-    let (mut harness, ..) = returned_without_agents();
+    let (mut harness, _, replacement) = returned_without_agents();
     harness.fail_over(1).run(60);
     assert_eq!(harness.placement(), "a b");
     harness.cluster.fails_inventory = false;
     let fewest_healthy = harness.run(3);
-    assert_eq!((harness.tasks().len(), fewest_healthy), (1, 1));
+    assert_eq!((harness.tasks(), fewest_healthy), (vec![replacement], 1));
 }
 
 #[test]
