@@ -10,6 +10,7 @@ use mesos_api::v1::TaskStatus;
 use stout::Time;
 
 use crate::scheduler::Scheduler;
+use crate::step::Step;
 use crate::task::{Presence, TaskName};
 
 /// The delayed updates, by the ID of the main task.
@@ -43,10 +44,16 @@ impl Scheduler {
         self.state.job(name.job).is_some_and(|job| job.return_depends_on_connections(name.key, id))
     }
 
-    /// A failed request for the agents ends the delay only if the decision no longer depends on them.
     fn is_delay_over(&self, id: &str, since: Time) -> bool {
-        self.inventory.is_settled_since(since)
-            && (self.inventory.unavailability().is_none() || !self.is_return_contested(id))
+        let has_answer = self.inventory.is_settled_since(since) && self.inventory.unavailability().is_none();
+        has_answer || !self.is_return_contested(id)
+    }
+
+    /// Requests another step if this one has ended a delay, as by stopping the replacement.
+    pub(crate) fn wake_for_delayed_updates(&self, step: &mut Step) {
+        if step.is_subscribed && self.returning_tasks.keys().any(|id| !self.is_return_contested(id)) {
+            step.wake_at(step.now);
+        }
     }
 
     pub(crate) fn handle_delayed_updates(&mut self, now: Time) {

@@ -130,6 +130,22 @@ fn stopping_the_job_stops_both_tasks_while_the_agents_cannot_be_read() {
 }
 
 #[test]
+fn request_for_the_agents_that_hangs_does_not_delay_a_choice_that_no_longer_depends_on_it() {
+    for stops in [true, false] {
+        let (mut harness, original, _) = replaced("env.A = 'a'");
+        harness.cluster.ignores_inventory = true;
+        harness.set("a", Condition::Normal).run(5);
+        if stops {
+            harness.set("b", Condition::Disconnected).change(Change::Stop { purge: false }).run(1);
+            assert_eq!(harness.cluster.tasks_on("a").len(), 0);
+        } else {
+            harness.set("b", Condition::Unreachable).run(1);
+            assert_eq!((harness.cluster.tasks_on("a"), harness.summary().healthy), (vec![original], 1));
+        }
+    }
+}
+
+#[test]
 fn new_leader_keeps_both_tasks_while_the_agents_cannot_be_read() {
     let (mut harness, ..) = replaced("env.A = 'a'");
     return_while_replacement_is_disconnected(&mut harness);
