@@ -277,8 +277,11 @@ impl Api {
 
     async fn large_drain(self, request: Request) -> Outcome {
         let DrainQuery { agents } = serde_json::from_slice(&request.body).map_err(invalid_body)?;
-        if agents.is_empty() || agents.iter().any(String::is_empty) {
-            return Err(error(ErrorCode::InvalidRequest, "agents: expected the IDs of agents"));
+        if agents.is_empty() || agents.iter().any(|id| id.is_empty() || id.contains(',')) {
+            return Err(error(
+                ErrorCode::InvalidRequest,
+                "agents: expected a list with one agent ID in each item",
+            ));
         }
         self.drain_verdict(&request, agents).await
     }
