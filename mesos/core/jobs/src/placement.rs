@@ -131,6 +131,7 @@ impl Job {
         let definition = LazyCell::new(|| Definition::new(version.clone()));
         let spec = &version.spec;
         for &Pending { key, since, has_room, .. } in pending {
+            self.drop_tentative_pin(key.index);
             let overdue_at = since + SPREAD_TIMEOUT;
             let urgency =
                 if has_room || overdue_at <= step.now { Urgency::Overdue } else { Urgency::MayWait };
@@ -167,11 +168,14 @@ impl Job {
                 }
                 let name = TaskName { job: &spec.name, key, serial: *placement.launches, member: None };
                 let offered = &mut placement.offers.agents[position];
-                let may_meet_released_volumes =
-                    placement.inventory.is_unsupported() && self.would_return_to_host(key.index, offered);
+                let may_meet_released_volumes = placement.inventory.is_unsupported()
+                    && self.pin(key.index).is_none()
+                    && self.released(key.index).is_some();
                 self.launch(name, &definition, placement.framework_id, offered, claim, step.now);
-                if let Some(task) = self.instances.get_or_add(key).tasks_mut().last() {
-                    task.may_meet_released_volumes = may_meet_released_volumes;
+                if may_meet_released_volumes
+                    && let Some(pin) = &mut self.instances.get_or_add(Key::permanent(key.index)).edit().pin
+                {
+                    pin.is_tentative = true;
                 }
                 if self.awaits_digests(&version) {
                     // The next pass records the demand of the others.

@@ -121,9 +121,6 @@ pub(crate) struct Task {
     /// For a healthy task, it stays set until the agent has had time to report after its return.
     #[serde(skip)]
     pub(crate) is_unreported: bool,
-    /// Whether it was launched with new volumes on a host that may still have the released ones.
-    #[serde(skip)]
-    pub(crate) may_meet_released_volumes: bool,
     /// When its agent was last found disconnected, if it was not healthy then.
     #[serde(skip)]
     pub(crate) unreported_at: Option<Time>,

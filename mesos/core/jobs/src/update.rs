@@ -122,6 +122,7 @@ fn describe(task: &Task, status: &TaskStatus) -> String {
 
 impl Job {
     pub(crate) fn update(&mut self, key: Key, status: &TaskStatus, now: Time) -> Verdict {
+        self.confirm_pin(key.index, &status.task_id.value, status.state());
         if let Some(verdict) = self.update_missing_task(key, status, now) {
             return verdict;
         }
@@ -235,7 +236,6 @@ impl Job {
 
     pub(crate) fn record_exit(&mut self, key: Key, task: &Task, status: &TaskStatus, now: Time) {
         self.keep_room_of_lost_task(key, task, Presence::of(status) == Presence::Terminated);
-        self.unpin_after_rejection(key.index, task, status);
         let kind = kind_of_end(task, status, self.is_service());
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.renew_request();

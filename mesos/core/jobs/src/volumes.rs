@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_api::v1::TaskState;
 use stout::Time;
 
 use crate::change::Volumes;
@@ -56,27 +55,45 @@ impl Job {
             hostname: hostname.to_owned(),
             used,
             inherited: None,
+            is_tentative: false,
         })
     }
 
-    /// Returns whether an instance would get new volumes on a host where it has released some.
-    pub(crate) fn would_return_to_host(&self, index: u32, offered: &Offered) -> bool {
-        self.pin(index).is_none()
-            && self.released(index).is_some_and(|hosts| hosts.contains(&offered.hostname))
+    fn has_tentative_pin(&self, index: u32) -> bool {
+        self.pin(index).is_some_and(|pin| pin.is_tentative)
     }
 
-    /// Forgets the agent of a task whose volumes the master may not have created. Without an inventory, a released
-    /// volume that a task still uses shows only as such a rejection, and it would later pass for the new one.
-    pub(crate) fn unpin_after_rejection(&mut self, index: u32, task: &Task, status: &TaskStatus) {
-        let is_invalid = matches!(status.reason(), Reason::TaskInvalid | Reason::TaskGroupInvalid);
-        let is_rejected =
-            task.phase == Phase::Staging && (is_invalid || status.state() == TaskState::TaskDropped);
-        if task.may_meet_released_volumes
-            && is_rejected
-            && let Some(owner) = self.instances.get_mut(&Key::permanent(index))
+    /// Records that the master has created the volumes of a task, if a status shows that its agent has received it.
+    pub(crate) fn confirm_pin(&mut self, index: u32, task_id: &str, state: TaskState) {
+        let was_received = matches!(
+            state,
+            TaskState::TaskStarting
+                | TaskState::TaskRunning
+                | TaskState::TaskFinished
+                | TaskState::TaskFailed
+        );
+        if was_received
+            && self.has_tentative_pin(index)
+            && self.tasks_with_volumes(index).any(|task| task.id == task_id)
+            && let Some(pin) = &mut self.instances.get_or_add(Key::permanent(index)).edit().pin
         {
-            owner.edit().pin.take_if(|pin| pin.agent == task.agent && pin.used.is_empty());
+            pin.is_tentative = false;
         }
+    }
+
+    /// Removes a tentative pin that no task can confirm any more.
+    pub(crate) fn drop_tentative_pin(&mut self, index: u32) {
+        if self.has_tentative_pin(index) && self.tasks_with_volumes(index).next().is_none() {
+            self.instances.get_or_add(Key::permanent(index)).edit().pin = None;
+        }
+    }
+
+    /// Returns the live and missing tasks, of all runs, that have the volumes of an instance.
+    fn tasks_with_volumes(&self, index: u32) -> impl Iterator<Item = &Task> {
+        let instances = self.instances.iter().filter(move |(key, _)| key.index == index);
+        let tasks = instances
+            .flat_map(|(_, it)| it.tasks.iter().chain(it.missing.iter().map(|missing| &missing.task)));
+        tasks.filter(|task| !task.volumes.is_empty())
     }
 
     /// Marks an instance's volumes on a host as stale, with their tasks up to a serial number.
@@ -129,6 +146,9 @@ impl Job {
             return offer_of_named_volume(offers, spec, key.index).map(Target::Required);
         }
         if let Some(pin) = self.pin(key.index) {
+            if pin.is_tentative {
+                return None;
+            }
             return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);
         }
         if !inventory.is_current(since, step.now) {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use mesos_api::v1::TaskState;
 use mesos_jobs::view::JobState;
 use mesos_jobs::{Change, Error, Volumes};
 
@@ -83,17 +84,51 @@ fn instance_does_not_return_to_a_released_volume_that_its_old_task_still_uses() 
     assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
 }
 
-#[test]
-fn instance_does_not_return_to_a_released_volume_if_the_master_has_no_inventory() {
-    let mut harness = started(&["a"], 1);
+/// Returns a cluster without an inventory, on whose unreachable agent a the task of a released volume still runs.
+fn released_without_inventory() -> Harness {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.set("b", Condition::Unknown).apply(&database(1, "path = 'data'")).run(15);
     harness.cluster.lacks_inventory = true;
     harness.fail_over(1).run(10);
     harness.cluster.kill_delay = Duration::from_secs(50);
     harness.set("a", Condition::Unreachable).run(10);
     harness.change(Change::Release { instance: 0 }).run(10);
-    harness.set("a", Condition::Normal).run(300);
-    assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0));
-    assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
+    harness
+}
+
+#[test]
+fn instance_does_not_return_to_a_released_volume_if_the_master_has_no_inventory() {
+    for (loses_rejections, fails_over, is_cut_off) in
+        [(false, false, false), (true, false, false), (true, true, false), (true, true, true)]
+    {
+        let mut harness = released_without_inventory();
+        harness.cluster.loses_rejections = loses_rejections;
+        harness.set("a", Condition::Normal).run(3);
+        if is_cut_off {
+            harness.set("a", Condition::Unreachable);
+        }
+        if fails_over {
+            harness.fail_over(1).run(100);
+        }
+        harness.set("a", Condition::Normal).run(300);
+        let case = (loses_rejections, fails_over, is_cut_off);
+        assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0), "{case:?}");
+        assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
+        harness.set("b", Condition::Normal).run(10);
+        assert_eq!(harness.placement(), "b", "{case:?}");
+    }
+}
+
+#[test]
+fn instance_stays_with_its_new_volume_if_the_master_has_no_inventory() {
+    for first in [Condition::Normal, Condition::DiskFull] {
+        let mut harness = released_without_inventory();
+        harness.set("b", first).run(10);
+        harness.set("b", Condition::Normal).fail_over(1).run(120);
+        let task = harness.cluster.tasks_on("b").remove(0);
+        harness.end_task(&task, TaskState::TaskKilled).run(60);
+        assert_eq!(harness.cluster.tasks_on("b").len(), 1, "{first:?}");
+    }
 }
 
 #[test]

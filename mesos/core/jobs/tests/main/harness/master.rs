@@ -164,6 +164,8 @@ pub(crate) struct Model {
     pub(crate) lacks_inventory: bool,
     /// Whether requests for the inventory fail, although the subscription works.
     pub(crate) fails_inventory: bool,
+    /// Whether the update is lost with which the master rejects a task for its volumes.
+    pub(crate) loses_rejections: bool,
     /// Whether requests for the inventory get no response.
     pub(crate) ignores_inventory: bool,
     /// Whether the master lists no framework, as a new one that has not heard of any task.
@@ -562,6 +564,10 @@ impl Model {
         }
         self.filter(offer, accept.filters);
         for info in tasks {
+            if has_duplicate_volume && self.loses_rejections {
+                self.tasks.remove(&info.task_id.value);
+                continue;
+            }
             if has_duplicate_volume {
                 self.end_task(&info.task_id.value, TaskState::TaskError, Some(Reason::TaskInvalid));
                 continue;
