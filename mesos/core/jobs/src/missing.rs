@@ -134,6 +134,9 @@ impl Job {
         let position = instance.missing.iter().position(|missing| missing.task.id == status.task_id.value)?;
         let presence = Presence::of(status);
         if presence == Presence::Missing {
+            if let Some(task) = instance.all_tasks_mut().find(|task| task.id == status.task_id.value) {
+                task.unconfirmed_since = None;
+            }
             return Some(Verdict::Accept);
         }
         let MissingTask { mut task, replace_after } = instance.edit().missing.remove(position);

@@ -6,6 +6,7 @@ use mesos_api::v1::scheduler::{Call, call};
 use stout::Time;
 
 use crate::job::Job;
+use crate::returning::ReturningTasks;
 use crate::state::State;
 use crate::step::Step;
 use crate::task::Task;
@@ -27,15 +28,15 @@ impl Reconciliation {
         self.all_at = now;
     }
 
-    pub(crate) fn advance(&mut self, state: &State, step: &mut Step) {
+    pub(crate) fn advance(&mut self, state: &State, returning: &ReturningTasks, step: &mut Step) {
         if !step.is_subscribed {
             return;
         }
         let tasks = || state.jobs.values().flat_map(Job::tasks);
+        let instances = state.jobs.values().flat_map(|job| job.instances.values());
+        let missing = instances.flat_map(|instance| &instance.missing).map(|missing| &missing.task);
         if self.all_at <= step.now {
             // The first call finds lost tasks. The second, without names, finds those that have returned.
-            let instances = state.jobs.values().flat_map(|job| job.instances.values());
-            let missing = instances.flat_map(|instance| &instance.missing).map(|missing| &missing.task);
             // The second call confirms nearly all healthy tasks, and the rest are named when the retry is due.
             let can_wait = |task: &Task| task.is_healthy() && task.unconfirmed_since.is_some();
             ask(tasks().filter(|task| !can_wait(task)).chain(missing), step);
@@ -43,7 +44,9 @@ impl Reconciliation {
             self.all_at = step.now + INTERVAL;
             self.unconfirmed_at = Some(step.now + UNCONFIRMED_INTERVAL);
         } else if self.unconfirmed_at.is_some_and(|time| time <= step.now) {
-            let asked = ask(tasks().filter(|task| task.unconfirmed_since.is_some()), step);
+            let is_unanswered =
+                |task: &&Task| task.unconfirmed_since.is_some() && !returning.contains_key(&task.id);
+            let asked = ask(tasks().chain(missing).filter(is_unanswered), step);
             self.unconfirmed_at = (asked > 0).then(|| step.now + UNCONFIRMED_INTERVAL);
         }
         step.wake_at(self.unconfirmed_at.unwrap_or(self.all_at).min(self.all_at));

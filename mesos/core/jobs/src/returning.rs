@@ -1,7 +1,7 @@
 //! Delays the status updates of a task that returns from an unreachable agent until the agents have been read.
 //!
 //! The task is killed if its replacement serves. The replacement may have died with its agent, and the master does not
-//! announce a disconnection. A delayed update is not acknowledged, so it is sent again after a failover.
+//! announce a disconnection. A new leader of the job servers learns of the task again by reconciliation.
 
 use std::collections::BTreeMap;
 use std::mem::take;
@@ -54,6 +54,18 @@ impl Scheduler {
         if step.is_subscribed && self.returning_tasks.keys().any(|id| !self.is_return_contested(id)) {
             step.wake_at(step.now);
         }
+    }
+
+    /// Handles the updates of an earlier subscription, because a new master does not repeat them. The replacements
+    /// must be unconfirmed, so that both tasks stay until that master has reported them.
+    pub(crate) fn accept_returning_tasks(&mut self, now: Time) {
+        if self.returning_tasks.is_empty() {
+            return;
+        }
+        for status in take(&mut self.returning_tasks).into_values().flat_map(|delayed| delayed.statuses) {
+            self.update(status, now);
+        }
+        self.mark_tasks_unconfirmed(now);
     }
 
     pub(crate) fn handle_delayed_updates(&mut self, now: Time) {

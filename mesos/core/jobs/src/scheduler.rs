@@ -266,20 +266,24 @@ impl Scheduler {
         self.state.identity.framework_id = Some(id.value);
         self.offers.clear();
         self.offered_agents.clear();
-        self.returning_tasks.clear();
         self.subscription.subscribed();
         self.reconciliation.restart(now);
         self.inventory.forget_error();
         self.agenda.wake_all(now);
-        for job in self.state.jobs.values_mut() {
-            for task in job.tasks_mut() {
-                task.unconfirmed_since = Some(now);
-                task.pending_kills.clear();
-            }
-            // The time without a master does not count as a wait for resources.
-            for instance in job.instances.values_mut() {
-                instance.renew_request();
-            }
+        self.mark_tasks_unconfirmed(now);
+        self.accept_returning_tasks(now);
+        // The time without a master does not count as a wait for resources.
+        for instance in self.state.jobs.values_mut().flat_map(|job| job.instances.values_mut()) {
+            instance.renew_request();
+        }
+    }
+
+    /// Records that the current master has reported no task yet, not even a missing one.
+    pub(crate) fn mark_tasks_unconfirmed(&mut self, now: Time) {
+        let instances = self.state.jobs.values_mut().flat_map(|job| job.instances.values_mut());
+        for task in instances.flat_map(|instance| instance.all_tasks_mut()) {
+            task.unconfirmed_since = Some(now);
+            task.pending_kills.clear();
         }
     }
 
@@ -376,7 +380,7 @@ impl Scheduler {
         self.connect(&mut step);
         step.is_subscribed = self.subscription.is_up();
         self.watch_contact(&mut step);
-        self.reconciliation.advance(&self.state, &mut step);
+        self.reconciliation.advance(&self.state, &self.returning_tasks, &mut step);
 
         let mut offers = self.take_offers(&step);
         let mut entry = Entry::default();

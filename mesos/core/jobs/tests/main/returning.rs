@@ -112,6 +112,39 @@ fn new_leader_that_finds_a_returned_task_chooses_only_when_the_agents_can_be_rea
 }
 
 #[test]
+fn task_is_not_forgotten_if_its_agent_registers_late_with_a_new_master() {
+    for (fails_over, stops) in [(false, false), (false, true), (true, false), (true, true)] {
+        let (mut harness, original, _) = returned_without_agents();
+        harness.cluster.fail_over();
+        harness.set("a", Condition::Absent).set("b", Condition::Absent);
+        harness.cluster.fails_inventory = false;
+        if fails_over {
+            harness.fail_over(1);
+        }
+        harness.run(20);
+        harness.set("a", Condition::Normal).run(3);
+        if stops {
+            harness.change(Change::Stop { purge: false }).run(2);
+            assert_eq!(harness.cluster.tasks_on("a").len(), 0, "failover: {fails_over}");
+        } else {
+            harness.set("b", Condition::Unreachable).run(120);
+            assert_eq!((harness.cluster.tasks_on("a"), harness.launches().len()), (vec![original], 2));
+        }
+    }
+}
+
+#[test]
+fn stop_waits_for_a_returned_task_whose_agent_has_not_registered_with_a_new_master() {
+    let (mut harness, ..) = returned_without_agents();
+    harness.cluster.fail_over();
+    harness.set("a", Condition::Absent).run(5);
+    harness.change(Change::Stop { purge: false }).run(10);
+    assert_ne!(harness.state(), JobState::Stopped);
+    harness.set("a", Condition::Normal).run(5);
+    assert_eq!((harness.tasks().len(), harness.state()), (0, JobState::Stopped));
+}
+
+#[test]
 fn task_takes_over_from_a_lost_replacement_while_the_agents_cannot_be_read() {
     let (mut harness, original, _) = returned_without_agents();
     harness.set("b", Condition::Disconnected).run(60);
