@@ -109,6 +109,13 @@ async fn acquire_lock(master: &Api, jobs: &JobSearch<'_>) -> anyhow::Result<Opti
     }
 }
 
+/// Returns whether a migration leaves the risk. It cannot move a pinned task, and it keeps `min_healthy` only as far as
+/// the job server knows which tasks are alive.
+fn outlasts_migration(interruption: &Interruption) -> bool {
+    let is_unverified = interruption.is_in_doubt && !interruption.breaks_min_healthy;
+    interruption.is_pinned || is_unverified
+}
+
 /// The jobs on the agents, and those of their interruptions that the options do not cover.
 struct Findings {
     affected: Affected,
@@ -120,7 +127,8 @@ impl Findings {
     async fn read(jobs: &JobSearch<'_>, args: &Drain) -> anyhow::Result<Option<Self>> {
         let Some(affected) = jobs.with_tasks().await? else { return Ok(None) };
         let mut interruptions = affected.interruptions().await?;
-        interruptions.retain(|interruption| !args.force && (interruption.is_pinned || !args.migrate));
+        interruptions
+            .retain(|interruption| !args.force && (!args.migrate || outlasts_migration(interruption)));
         Ok(Some(Self { affected, interruptions }))
     }
 
@@ -208,4 +216,25 @@ pub(super) async fn move_tasks(master: &Api, jobs: &JobSearch<'_>, args: &Drain)
         note(&format!("warning: {text}"));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn migration_covers_a_refusal_but_not_a_minimum_that_cannot_be_checked() {
+        let outlasts = |breaks_min_healthy: bool, is_in_doubt: bool| {
+            let interruption = serde_json::json!({
+                "job": "web",
+                "message": "",
+                "is_pinned": false,
+                "breaks_min_healthy": breaks_min_healthy,
+                "is_in_doubt": is_in_doubt,
+            });
+            outlasts_migration(&serde_json::from_value(interruption).unwrap())
+        };
+        assert!(outlasts(false, true));
+        assert_eq!([outlasts(true, true), outlasts(true, false), outlasts(false, false)], [false; 3]);
+    }
 }

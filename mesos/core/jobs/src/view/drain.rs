@@ -238,7 +238,6 @@ impl Scheduler {
             job.discount_unreported(&mut status, agents, &self.inventory, now);
             if job.limits_drains()
                 && self.inventory.is_unsupported()
-                && !is_certain
                 && let Some(warning) = status.unverified_minimum(agents)
             {
                 verdict.interruptions.push(warning);
