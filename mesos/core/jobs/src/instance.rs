@@ -180,8 +180,7 @@ pub(crate) struct Pin {
     /// The local volumes of the latest adopted task, until this log launches another.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) inherited: Option<InheritedVolumes>,
-    /// Whether the agent may have the released volumes instead of new ones. Without an inventory, a released volume
-    /// that is not offered shows only when the master rejects the launch, and that update can be lost.
+    /// Whether the agent may have the released volumes instead of new ones. See `tentative_pins`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_tentative: bool,
 }

@@ -100,6 +100,7 @@ mod subscription;
 mod support;
 mod system;
 mod task;
+mod tentative_pins;
 mod tracked;
 mod turns;
 mod update;

@@ -131,7 +131,6 @@ impl Job {
         let definition = LazyCell::new(|| Definition::new(version.clone()));
         let spec = &version.spec;
         for &Pending { key, since, has_room, .. } in pending {
-            self.drop_tentative_pin(key.index);
             let overdue_at = since + SPREAD_TIMEOUT;
             let urgency =
                 if has_room || overdue_at <= step.now { Urgency::Overdue } else { Urgency::MayWait };

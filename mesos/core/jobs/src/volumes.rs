@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use mesos_api::v1::TaskState;
 use stout::Time;
 
 use crate::change::Volumes;
@@ -59,43 +58,6 @@ impl Job {
         })
     }
 
-    fn has_tentative_pin(&self, index: u32) -> bool {
-        self.pin(index).is_some_and(|pin| pin.is_tentative)
-    }
-
-    /// Records that the master has created the volumes of a task, if a status shows that its agent has received it.
-    pub(crate) fn confirm_pin(&mut self, index: u32, task_id: &str, state: TaskState) {
-        let was_received = matches!(
-            state,
-            TaskState::TaskStarting
-                | TaskState::TaskRunning
-                | TaskState::TaskFinished
-                | TaskState::TaskFailed
-        );
-        if was_received
-            && self.has_tentative_pin(index)
-            && self.tasks_with_volumes(index).any(|task| task.id == task_id)
-            && let Some(pin) = &mut self.instances.get_or_add(Key::permanent(index)).edit().pin
-        {
-            pin.is_tentative = false;
-        }
-    }
-
-    /// Removes a tentative pin that no task can confirm any more.
-    pub(crate) fn drop_tentative_pin(&mut self, index: u32) {
-        if self.has_tentative_pin(index) && self.tasks_with_volumes(index).next().is_none() {
-            self.instances.get_or_add(Key::permanent(index)).edit().pin = None;
-        }
-    }
-
-    /// Returns the live and missing tasks, of all runs, that have the volumes of an instance.
-    fn tasks_with_volumes(&self, index: u32) -> impl Iterator<Item = &Task> {
-        let instances = self.instances.iter().filter(move |(key, _)| key.index == index);
-        let tasks = instances
-            .flat_map(|(_, it)| it.tasks.iter().chain(it.missing.iter().map(|missing| &missing.task)));
-        tasks.filter(|task| !task.volumes.is_empty())
-    }
-
     /// Marks an instance's volumes on a host as stale, with their tasks up to a serial number.
     pub(crate) fn release_host(&mut self, index: u32, hostname: String, serial: u64) {
         let owner = self.instances.get_or_add(Key::permanent(index)).edit();
@@ -146,7 +108,7 @@ impl Job {
             return offer_of_named_volume(offers, spec, key.index).map(Target::Required);
         }
         if let Some(pin) = self.pin(key.index) {
-            if pin.is_tentative {
+            if self.may_be_pinned_to_released_volumes(key.index) {
                 return None;
             }
             return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);

@@ -242,6 +242,13 @@ impl Scheduler {
             format!("waiting for volume '{id}' on {hostname}{cause}")
         };
         if let Some(pin) = job.pin(index) {
+            if job.may_be_pinned_to_released_volumes(index) {
+                return Some(format!(
+                    "volume '{id}' on {} may be the released one; use it with 'mesos job pin {name} {index} AGENT', or \
+                     start empty with 'mesos job release {name} {index}'",
+                    pin.hostname
+                ));
+            }
             return Some(waiting_for(&pin.agent, &pin.hostname));
         }
         if job.released(index).is_some() {

@@ -86,8 +86,12 @@ fn instance_does_not_return_to_a_released_volume_that_its_old_task_still_uses() 
 
 /// Returns a cluster without an inventory, on whose unreachable agent a the task of a released volume still runs.
 fn released_without_inventory() -> Harness {
-    let mut harness = Harness::new(&["a", "b"]);
-    harness.set("b", Condition::Unknown).apply(&database(1, "path = 'data'")).run(15);
+    let mut harness = Harness::new(&["a", "b", "c"]);
+    harness
+        .set("b", Condition::Unknown)
+        .set("c", Condition::Unknown)
+        .apply(&database(1, "path = 'data'"))
+        .run(15);
     harness.cluster.lacks_inventory = true;
     harness.fail_over(1).run(10);
     harness.cluster.kill_delay = Duration::from_secs(50);
@@ -132,14 +136,51 @@ fn instance_stays_with_its_new_volume_if_the_master_has_no_inventory() {
 }
 
 #[test]
-fn instance_does_not_return_to_a_released_volume_on_a_renamed_host() {
-    let mut harness = started(&["a"], 1);
-    harness.cluster.kill_delay = Duration::from_secs(50);
-    harness.set("a", Condition::Unreachable).run(10);
+fn instance_waits_for_a_new_volume_whose_task_it_has_never_seen() {
+    let mut harness = released_without_inventory();
+    // The task starts on b, and the server ends before it receives an update.
+    harness.cluster.loses_updates = true;
+    harness.set("b", Condition::Normal).run(3);
+    assert_eq!(harness.cluster.tasks_on("b").len(), 1);
+    harness.cluster.loses_updates = false;
+    harness.set("b", Condition::Unreachable).fail_over(1).run(10);
+    harness.change(Change::Stop { purge: false }).run(10);
+    harness.change(Change::Restart { pull: false }).set("c", Condition::Normal).run(120);
+    assert_eq!(harness.cluster.tasks_on("c").len(), 0);
+    harness.set("b", Condition::Normal).run(120);
+    assert_eq!((harness.cluster.tasks_on("b").len(), harness.summary().healthy), (1, 1));
+}
+
+#[test]
+fn operator_decides_if_the_outcome_of_a_launch_beside_a_released_volume_stays_unknown() {
+    let mut harness = released_without_inventory();
+    harness.cluster.loses_rejections = true;
+    harness.set("a", Condition::Normal).run(3);
+    harness.set("a", Condition::Unreachable).fail_over(1).run(10);
+    harness.change(Change::Stop { purge: false }).run(10);
+    harness
+        .change(Change::Restart { pull: false })
+        .set("a", Condition::Normal)
+        .set("b", Condition::Normal)
+        .run(300);
+    assert_eq!(harness.tasks().len(), 0);
+    assert!(harness.reason().contains("may be the released one"), "{}", harness.reason());
     harness.change(Change::Release { instance: 0 }).run(10);
-    harness.cluster.hostname_suffix = ".example";
-    harness.set("a", Condition::Normal).run(60);
-    assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0));
+    assert_eq!(harness.placement(), "b");
+}
+
+#[test]
+fn instance_does_not_return_to_a_released_volume_on_a_renamed_host() {
+    for lacks_inventory in [false, true] {
+        let mut harness = started(&["a"], 1);
+        harness.cluster.lacks_inventory = lacks_inventory;
+        harness.cluster.kill_delay = Duration::from_secs(50);
+        harness.set("a", Condition::Unreachable).run(10);
+        harness.change(Change::Release { instance: 0 }).run(10);
+        harness.cluster.hostname_suffix = ".example";
+        harness.set("a", Condition::Normal).run(300);
+        assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0), "{lacks_inventory}");
+    }
 }
 
 #[test]

@@ -166,6 +166,8 @@ pub(crate) struct Model {
     pub(crate) fails_inventory: bool,
     /// Whether the update is lost with which the master rejects a task for its volumes.
     pub(crate) loses_rejections: bool,
+    /// Whether no update about a live task reaches the server.
+    pub(crate) loses_updates: bool,
     /// Whether requests for the inventory get no response.
     pub(crate) ignores_inventory: bool,
     /// Whether the master lists no framework, as a new one that has not heard of any task.
@@ -329,7 +331,7 @@ impl Model {
         let is_from_agent = state.is_terminal() && reason != Some(Reason::Reconciliation);
         if is_from_agent && (!self.is_subscribed || !self.condition(agent).is_registered()) {
             self.undelivered.push(status);
-        } else if self.is_subscribed {
+        } else if self.is_subscribed && !self.loses_updates {
             self.events.push_back(Event::Update(Box::new(status)));
         }
     }
