@@ -14,7 +14,7 @@
 //! | `system`, `canaries`, `turns` | which instances a system job has, and which get a new version first |
 //! | `moves` | which tasks leave their agents, and when a migration has finished |
 //! | `pending_kills`, `drain_lock` | which tasks an update or a drain may count on |
-//! | `placement`, `volumes`, `support`, `fit` | where a task starts |
+//! | `placement`, `volumes`, `tentative_pins`, `support`, `fit` | where a task starts |
 //! | `stop_first`, `quota`, `launch_outages` | whether an old task stops before its successor starts |
 //! | `room`, `precedence` | which instance gets the free resources |
 //! | `launch`, `digests` | what a task runs |

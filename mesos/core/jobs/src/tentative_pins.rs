@@ -15,9 +15,7 @@ use crate::job::Job;
 enum Launch {
     /// The agent has received the task, so the volumes are new.
     Received,
-    /// The master has rejected the task, as it does if a volume could not be created.
-    Invalid,
-    /// The task has not run, for a reason that is not known.
+    /// The task has not run, perhaps because a volume could not be created.
     NotStarted,
     Unknown,
 }
@@ -28,7 +26,6 @@ impl Launch {
         match (status.state(), status.reason()) {
             _ if matches!(status.source(), Source::Agent | Source::Executor) => Self::Received,
             (TaskStarting | TaskRunning | TaskFinished | TaskFailed, _) => Self::Received,
-            (TaskState::TaskError, Reason::TaskInvalid | Reason::TaskGroupInvalid) => Self::Invalid,
             // An agent keeps a task until its updates are acknowledged.
             (TaskState::TaskGone, Reason::Reconciliation) => Self::NotStarted,
             (TaskState::TaskError | TaskState::TaskDropped, _) => Self::NotStarted,
@@ -60,10 +57,9 @@ impl Job {
         }
         let reviewed = match Launch::of(status) {
             Launch::Received => Some(Pin { is_tentative: false, ..pin.clone() }),
-            // The host may have released the volumes under another name.
-            Launch::Invalid => None,
-            Launch::NotStarted if self.may_be_pinned_to_released_volumes(key.index) => None,
-            Launch::NotStarted | Launch::Unknown => return,
+            // This applies to every host, because it may have had another name at the release.
+            Launch::NotStarted => None,
+            Launch::Unknown => return,
         };
         self.instances.get_or_add(Key::permanent(key.index)).edit().pin = reviewed;
     }

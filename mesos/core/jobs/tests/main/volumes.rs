@@ -171,15 +171,16 @@ fn operator_decides_if_the_outcome_of_a_launch_beside_a_released_volume_stays_un
 
 #[test]
 fn instance_does_not_return_to_a_released_volume_on_a_renamed_host() {
-    for lacks_inventory in [false, true] {
+    for case @ (lacks_inventory, loses_rejections) in [(false, false), (true, false), (true, true)] {
         let mut harness = started(&["a"], 1);
         harness.cluster.lacks_inventory = lacks_inventory;
+        harness.cluster.loses_rejections = loses_rejections;
         harness.cluster.kill_delay = Duration::from_secs(50);
         harness.set("a", Condition::Unreachable).run(10);
         harness.change(Change::Release { instance: 0 }).run(10);
         harness.cluster.hostname_suffix = ".example";
         harness.set("a", Condition::Normal).run(300);
-        assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0), "{lacks_inventory}");
+        assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0), "{case:?}");
     }
 }
 
