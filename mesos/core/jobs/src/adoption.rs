@@ -110,8 +110,7 @@ fn ports(info: &v1::Task) -> BTreeMap<String, u16> {
 impl Job {
     pub(crate) fn knows_task(&self, key: Key, id: &str) -> bool {
         let Some(instance) = self.instances.get(&key) else { return false };
-        let missing = instance.missing.iter().map(|missing| &missing.task);
-        instance.tasks.iter().chain(missing).any(|task| task.id == id)
+        instance.all_tasks().any(|task| task.id == id)
     }
 
     /// Takes over tasks, which must be in the order of their launch.

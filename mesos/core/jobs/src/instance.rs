@@ -224,6 +224,11 @@ impl Instance {
         self.stored.untracked().tasks.iter_mut()
     }
 
+    /// Returns the live tasks, and then the missing ones.
+    pub(crate) fn all_tasks(&self) -> impl Iterator<Item = &Task> {
+        self.tasks.iter().chain(self.missing.iter().map(|missing| &missing.task))
+    }
+
     /// Also returns the missing ones.
     pub(crate) fn all_tasks_mut(&mut self) -> impl Iterator<Item = &mut Task> {
         let StoredInstance { tasks, missing, .. } = self.stored.untracked();

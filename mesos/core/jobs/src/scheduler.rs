@@ -337,8 +337,7 @@ impl Scheduler {
     /// Records that no task runs any more, for a reason that the master cannot report.
     pub fn end_all_tasks(&mut self, cause: &str, now: Time) {
         let instances = self.state.jobs.values().flat_map(|job| job.instances.values());
-        let tasks =
-            instances.flat_map(|it| it.tasks.iter().chain(it.missing.iter().map(|missing| &missing.task)));
+        let tasks = instances.flat_map(|instance| instance.all_tasks());
         let ids: Vec<_> = tasks.map(|task| task.id.clone()).collect();
         for id in ids {
             let status = TaskStatus {

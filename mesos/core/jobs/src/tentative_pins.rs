@@ -9,6 +9,7 @@ use mesos_api::v1::{TaskState, TaskStatus};
 
 use crate::instance::{Key, Pin};
 use crate::job::Job;
+use crate::task::Task;
 
 /// What a status says about the launch that was to create the volumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,8 +52,8 @@ impl Job {
         let (Some(pin), Some(instance)) = (self.tentative_pin(key.index), self.instances.get(&key)) else {
             return;
         };
-        let mut tasks = instance.tasks.iter().chain(instance.missing.iter().map(|missing| &missing.task));
-        if !tasks.any(|it| it.id == status.task_id.value && it.agent == pin.agent && !it.volumes.is_empty()) {
+        let has_volumes = |task: &Task| task.agent == pin.agent && !task.volumes.is_empty();
+        if !instance.all_tasks().any(|task| task.id == status.task_id.value && has_volumes(task)) {
             return;
         }
         let reviewed = match Launch::of(status) {

@@ -47,8 +47,7 @@ impl Job {
         }
         let revision = self.header.current.revision;
         for instance in changes.iter().filter_map(|(_, instance)| instance.as_ref()) {
-            let missing = instance.missing.iter().map(|missing| &missing.task);
-            let new_tasks = instance.tasks.iter().chain(missing).filter(|task| task.revision == revision);
+            let new_tasks = instance.all_tasks().filter(|task| task.revision == revision);
             self.replayed.new_tasks.extend(new_tasks.map(|task| task.id.clone()));
         }
     }
