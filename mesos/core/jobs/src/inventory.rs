@@ -163,8 +163,13 @@ impl Inventory {
         match self.error {
             Some(InventoryError::Unavailable(_)) => true,
             Some(InventoryError::Unsupported(_)) => self.failed_at >= since,
-            None => self.read_at.is_some_and(|read_at| read_at >= since),
+            None => self.is_read_since(since),
         }
+    }
+
+    /// Returns whether the latest request has succeeded, and was sent at this time or later.
+    pub(crate) fn is_read_since(&self, since: Time) -> bool {
+        self.error.is_none() && self.read_at.is_some_and(|read_at| read_at >= since)
     }
 
     /// Returns whether the quotas have never been read, although the master may have some.

@@ -142,6 +142,10 @@ impl Job {
             for task in instance.all_tasks_mut() {
                 task.since = now;
                 task.lapsed_at = (task.phase != Phase::Staging).then_some(now);
+                if task.contested_at > Some(now.as_nanos()) {
+                    // The previous leader's clock was ahead.
+                    task.edit().contested_at = Some(now.as_nanos());
+                }
                 if let Some(spec) = self.header.spec_of(task.revision)
                     && task.amounts.is_empty()
                 {

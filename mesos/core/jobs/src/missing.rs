@@ -7,7 +7,7 @@ use mesos_api::v1::{TaskState, TaskStatus};
 use stout::Time;
 
 use crate::header::Goal;
-use crate::instance::{Key, MissingTask, Outcome, Wait};
+use crate::instance::{Instance, Key, MissingTask, Outcome, Wait};
 use crate::job::Job;
 use crate::run::Run;
 use crate::spec::Kind;
@@ -106,8 +106,13 @@ impl Job {
     }
 
     /// Returns whether a missing task is to be kept at its return only if the agent of its replacement is disconnected.
-    /// One that has volumes or must run alone cannot stay beside a replacement that may be alive.
     pub(crate) fn return_depends_on_connections(&self, key: Key, id: &str) -> bool {
+        self.may_stay_beside_replacement(key, id)
+            && self.instances.get(&key).is_some_and(Instance::is_serving)
+    }
+
+    /// A missing task that has volumes or must run alone cannot stay beside a replacement that may be alive.
+    fn may_stay_beside_replacement(&self, key: Key, id: &str) -> bool {
         let Some(instance) = self.instances.get(&key) else { return false };
         let Some(missing) = instance.missing.iter().find(|missing| missing.task.id == id) else {
             return false;
@@ -115,7 +120,7 @@ impl Job {
         let spec = &self.version_of(key).spec;
         let has_volumes = spec.is_stateful() || !missing.task.volumes.is_empty();
         let is_exclusive = has_volumes || self.must_run_alone(&missing.task, spec);
-        spec.kind == Kind::Service && !is_exclusive && instance.is_serving()
+        spec.kind == Kind::Service && !is_exclusive
     }
 
     /// Handles a status if its task is missing. Returns `None` if the status must be handled as that of a live task,
@@ -129,7 +134,7 @@ impl Job {
         let is_wanted = self.is_service() || self.header.run(key.run).is_some_and(Run::is_active);
         let is_service = self.is_service();
         let revision = self.version_of(key).revision;
-        let depends_on_connections = self.return_depends_on_connections(key, &status.task_id.value);
+        let may_stay = self.may_stay_beside_replacement(key, &status.task_id.value);
         let instance = self.instances.get_mut(&key)?;
         let position = instance.missing.iter().position(|missing| missing.task.id == status.task_id.value)?;
         let presence = Presence::of(status);
@@ -146,7 +151,7 @@ impl Job {
             && replace_after.is_some()
             && task.is_current(revision)
             && !instance.tasks.iter().any(|other| other.is_current(revision));
-        let is_replacement_in_doubt = depends_on_connections && !instance.is_seen_serving();
+        let is_replacement_in_doubt = may_stay && instance.is_serving() && !instance.is_seen_serving();
         let is_replaced = instance.is_serving() && !is_awaited_successor && !is_replacement_in_doubt;
         let is_superseded = is_replaced || instance.outcome == Some(Outcome::Succeeded);
         if presence == Presence::Live && (is_superseded || !is_wanted) {
@@ -174,6 +179,11 @@ impl Job {
         let is_unconfirmed = |other: &Task| other.stays_healthy() && other.unconfirmed_since.is_some();
         let may_be_replaced =
             is_replacement_in_doubt || is_service && instance.tasks.iter().any(is_unconfirmed);
+        if may_stay && presence == Presence::Live && !is_awaited_successor {
+            for replacement in instance.tasks_mut().filter(|other| is_unconfirmed(other)) {
+                replacement.edit().contested_at = Some(now.as_nanos());
+            }
+        }
         let is_last = is_awaited_successor || may_be_replaced && task.is_current(revision);
         let position = if is_last { instance.tasks.len() } else { 0 };
         instance.edit().tasks.insert(position, task);

@@ -1,10 +1,12 @@
 //! Delays the status updates of a task that returns from an unreachable agent until the agents have been read.
 //!
 //! The task is killed if its replacement serves. The replacement may have died with its agent, and the master does not
-//! announce a disconnection. A new leader of the job servers learns of the task again by reconciliation.
+//! announce a disconnection. If the master refuses to list the agents, the delay lasts until it would have reported that
+//! agent as unreachable. A new leader of the job servers learns of the task again by reconciliation.
 
 use std::collections::BTreeMap;
 use std::mem::take;
+use std::time::Duration;
 
 use mesos_api::v1::TaskStatus;
 use stout::Time;
@@ -12,6 +14,10 @@ use stout::Time;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
 use crate::task::{Presence, TaskName};
+
+/// The time within which a master with default flags reports a lost agent, which takes up to 90 seconds, or a restarted
+/// agent reports a lost task.
+pub(crate) const LOSS_DETECTION_TIME: Duration = Duration::from_secs(120);
 
 /// The delayed updates, by the ID of the main task.
 pub(crate) type ReturningTasks = BTreeMap<String, DelayedUpdates>;
@@ -21,13 +27,14 @@ pub(crate) struct DelayedUpdates {
     since: Time,
     /// Those of the task and of the members of its group, in the order of their arrival.
     statuses: Vec<TaskStatus>,
+    is_logged: bool,
 }
 
 impl Scheduler {
     /// Handles a status update, now or once the agents have been read.
     pub(crate) fn receive_update(&mut self, status: TaskStatus, now: Time) {
         let Some(id) = self.returning_task_of(&status) else { return self.update(status, now) };
-        let none_yet = || DelayedUpdates { since: now, statuses: Vec::new() };
+        let none_yet = || DelayedUpdates { since: now, statuses: Vec::new(), is_logged: false };
         self.returning_tasks.entry(id).or_insert_with(none_yet).statuses.push(status);
     }
 
@@ -44,15 +51,22 @@ impl Scheduler {
         self.state.job(name.job).is_some_and(|job| job.return_depends_on_connections(name.key, id))
     }
 
-    fn is_delay_over(&self, id: &str, since: Time) -> bool {
-        let has_answer = self.inventory.is_settled_since(since) && self.inventory.unavailability().is_none();
-        has_answer || !self.is_return_contested(id)
+    fn is_delay_over(&self, id: &str, since: Time, now: Time) -> bool {
+        let has_timed_out = self.inventory.is_unsupported() && since + LOSS_DETECTION_TIME <= now;
+        self.inventory.is_read_since(since) || has_timed_out || !self.is_return_contested(id)
     }
 
-    /// Requests another step if this one has ended a delay, as by stopping the replacement.
+    /// Requests a step for the end of each delay. This step may have ended one, as by stopping the replacement.
     pub(crate) fn wake_for_delayed_updates(&self, step: &mut Step) {
-        if step.is_subscribed && self.returning_tasks.keys().any(|id| !self.is_return_contested(id)) {
-            step.wake_at(step.now);
+        if !step.is_subscribed {
+            return;
+        }
+        for (id, delayed) in &self.returning_tasks {
+            if self.is_return_contested(id) {
+                step.wake_at(delayed.since + LOSS_DETECTION_TIME);
+            } else {
+                step.repeat();
+            }
         }
     }
 
@@ -72,8 +86,14 @@ impl Scheduler {
         if !self.subscription.is_up() {
             return;
         }
-        for (id, delayed) in take(&mut self.returning_tasks) {
-            if !self.is_delay_over(&id, delayed.since) {
+        for (id, mut delayed) in take(&mut self.returning_tasks) {
+            if !self.is_delay_over(&id, delayed.since, now) {
+                if !delayed.is_logged && self.inventory.is_settled_since(delayed.since) {
+                    delayed.is_logged = true;
+                    self.step.log(format!(
+                        "task {id} has returned, and keeps running until its replacement is known to be alive"
+                    ));
+                }
                 // The inventory drops the requirement at each failure.
                 self.inventory.require_since(delayed.since);
                 self.returning_tasks.insert(id, delayed);

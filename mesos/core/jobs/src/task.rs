@@ -96,6 +96,10 @@ pub(crate) struct StoredTask {
     /// Whether it counted as healthy when it was stopped to make room for its successor.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) makes_room: bool,
+    /// When an earlier task of its instance returned, in nanoseconds since the epoch, if this one was unconfirmed then. The
+    /// master confirms a task on a disconnected agent too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) contested_at: Option<i64>,
     /// Whether it must move to another agent.
     pub(crate) is_evicted: bool,
     pub(crate) phase: Phase,
@@ -118,7 +122,8 @@ pub(crate) struct Task {
     #[serde(skip)]
     pub(crate) lapsed_at: Option<Time>,
     /// Whether it is a service's task that is not stopping, and its agent was disconnected when the agents were last read.
-    /// For a healthy task, it stays set until the agent has had time to report after its return.
+    /// For a healthy task, it stays set until the agent has had time to report after its return. It is also set while the
+    /// agent of a contested task may be disconnected.
     #[serde(skip)]
     pub(crate) is_unreported: bool,
     /// When its agent was last found disconnected, if it was not healthy then.

@@ -11,6 +11,7 @@ use super::pass::{Passes, Stage};
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
+use crate::returning::LOSS_DETECTION_TIME;
 use crate::rollout::Progress;
 use crate::spec::Kind;
 use crate::step::Step;
@@ -23,13 +24,22 @@ impl Task {
     fn may_become_healthy(&self) -> bool {
         !self.is_healthy() && !self.is_stopping()
     }
+
+    /// Returns until when it may turn out to have been dead at the return of another task, unless the agents show that.
+    fn contested_until(&self, inventory: &Inventory) -> Option<Time> {
+        let since = Time::from_nanos(self.contested_at?);
+        (!inventory.is_read_since(since)).then(|| since + LOSS_DETECTION_TIME)
+    }
 }
 
 impl Instance {
     /// Marks the tasks whose agents are disconnected. One that is not healthy gets the time of a lapse to recover.
     pub(crate) fn mark_unreported_tasks(&mut self, inventory: &Inventory, now: Time) {
+        let has_several_tasks = self.has_several_tasks();
         for task in self.tasks_mut() {
-            let may_have_died = task.is_healthy() && inventory.is_catching_up(&task.agent, now);
+            let is_contested = has_several_tasks && task.contested_until(inventory) > Some(now);
+            let may_have_died =
+                task.is_healthy() && (is_contested || inventory.is_catching_up(&task.agent, now));
             let is_withheld = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
             task.is_unreported = may_have_died || is_withheld;
             if task.is_unreported && !task.is_healthy() {
@@ -71,6 +81,9 @@ impl Job {
         }
         for instance in self.instances.values_mut() {
             instance.mark_unreported_tasks(inventory, step.now);
+        }
+        for end in self.tasks().filter_map(|task| task.contested_until(inventory)) {
+            step.wake_at(end);
         }
         if self.awaits_reconnection() || self.must_notice_disconnection(step.now) {
             inventory.poll(POLL_INTERVAL, step);

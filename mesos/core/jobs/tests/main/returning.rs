@@ -2,7 +2,7 @@
 
 use mesos_api::v1::TaskState;
 use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RolloutState};
+use mesos_jobs::{Change, Event, RolloutState};
 
 use crate::harness::{Condition, Harness};
 
@@ -187,12 +187,97 @@ fn new_leader_keeps_both_tasks_while_the_agents_cannot_be_read() {
     assert_eq!(harness.placement(), "a b");
 }
 
-#[test]
-fn task_is_killed_if_the_master_never_lists_its_agents() {
-    let (mut harness, _, replacement) = replaced("env.A = 'a'");
+/// What restarts around the return of a task.
+#[derive(Clone, Copy, Debug)]
+enum Restart {
+    Nothing,
+    ServerBefore,
+    ServerAfter,
+    ServerTwice,
+    Subscription,
+}
+
+/// Returns each combination of whether the original task is outdated, and a restart.
+fn cases_without_inventory() -> impl Iterator<Item = (bool, Restart)> {
+    use Restart::{Nothing, ServerAfter, ServerBefore, ServerTwice, Subscription};
+    let restarts = [Nothing, ServerBefore, ServerAfter, ServerTwice, Subscription];
+    restarts.into_iter().flat_map(|restart| [(false, restart), (true, restart)])
+}
+
+fn replaced_without_inventory(is_outdated: bool) -> (Harness, String, String) {
+    let (mut harness, original, _) = replaced("env.A = 'a'");
     harness.cluster.lacks_inventory = true;
-    harness.set("a", Condition::Normal).run(1);
-    assert_eq!(harness.tasks(), [replacement]);
+    if is_outdated {
+        harness.apply("command = 'two'").run(120);
+    }
+    let replacement = harness.cluster.tasks_on("b").remove(0);
+    (harness, original, replacement)
+}
+
+fn return_with(harness: &mut Harness, restart: Restart) {
+    harness.set("a", Condition::Normal);
+    match restart {
+        Restart::Nothing => {}
+        Restart::ServerBefore => {
+            harness.fail_over(0);
+        }
+        Restart::ServerAfter => {
+            harness.fail_over_after_a_step();
+        }
+        Restart::ServerTwice => {
+            harness.fail_over(0).run(5);
+            harness.fail_over(0);
+        }
+        Restart::Subscription => {
+            harness.run(2);
+            harness.send(Event::CallFailed("timeout".to_owned()));
+        }
+    }
+}
+
+#[test]
+fn task_is_killed_after_two_minutes_if_the_master_never_lists_its_agents() {
+    for (is_outdated, restart) in cases_without_inventory() {
+        let (mut harness, _, replacement) = replaced_without_inventory(is_outdated);
+        return_with(&mut harness, restart);
+        harness.run(100);
+        assert_eq!(harness.placement(), "a b", "{is_outdated}, {restart:?}");
+        let fewest_healthy = harness.run(40);
+        assert_eq!((harness.tasks(), fewest_healthy), (vec![replacement], 1), "{is_outdated}, {restart:?}");
+    }
+}
+
+#[test]
+fn task_takes_over_from_a_lost_replacement_if_the_master_never_lists_its_agents() {
+    for (is_outdated, restart) in cases_without_inventory() {
+        let (mut harness, original, _) = replaced_without_inventory(is_outdated);
+        harness.set("b", Condition::Disconnected);
+        return_with(&mut harness, restart);
+        harness.run(85);
+        harness.set("b", Condition::Unreachable).run(1);
+        assert!(harness.tasks().contains(&original), "{is_outdated}, {restart:?}");
+        assert_eq!(harness.run(200), 1, "{is_outdated}, {restart:?}");
+        assert_eq!(harness.tasks().contains(&original), !is_outdated, "{restart:?}");
+    }
+}
+
+#[test]
+fn task_that_returns_between_two_subscriptions_stays_while_its_replacement_is_disconnected() {
+    let (mut harness, original, _) = replaced("env.A = 'a'");
+    harness.send(Event::CallFailed("timeout".to_owned()));
+    return_while_replacement_is_disconnected(&mut harness);
+    assert_eq!(harness.cluster.tasks_on("a"), [original]);
+}
+
+#[test]
+fn task_that_must_run_alone_is_killed_at_once_if_the_master_never_lists_its_agents() {
+    for restart in [Restart::Nothing, Restart::ServerBefore] {
+        let (mut harness, _, replacement) = replaced("update.stop_first = true");
+        harness.cluster.lacks_inventory = true;
+        return_with(&mut harness, restart);
+        harness.run(10);
+        assert_eq!(harness.tasks(), [replacement], "{restart:?}");
+    }
 }
 
 #[test]
