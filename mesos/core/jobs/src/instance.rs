@@ -180,9 +180,10 @@ pub(crate) struct Pin {
     /// The local volumes of the latest adopted task, until this log launches another.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) inherited: Option<InheritedVolumes>,
-    /// Whether the agent may have the released volumes instead of new ones. See `tentative_pins`.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) is_tentative: bool,
+    /// The ID of the task whose launch was to create the volumes, while the agent may have the released ones instead. See
+    /// `tentative_pins`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) creating_task: Option<String>,
 }
 
 /// The data that an instance had, according to the master.

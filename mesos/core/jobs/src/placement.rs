@@ -174,7 +174,7 @@ impl Job {
                 if may_meet_released_volumes
                     && let Some(pin) = &mut self.instances.get_or_add(Key::permanent(key.index)).edit().pin
                 {
-                    pin.is_tentative = true;
+                    pin.creating_task = Some(name.id());
                 }
                 if self.awaits_digests(&version) {
                     // The next pass records the demand of the others.

@@ -28,6 +28,12 @@ pub(crate) struct Purged {
     changed: Vec<String>,
 }
 
+impl Purged {
+    pub(crate) fn mark_changed(&mut self, name: &str) {
+        self.changed.push(name.to_owned());
+    }
+}
+
 impl Job {
     /// Forgets the agents that are known to have none of its volumes any more. Returns whether there were any.
     fn forget_destroyed_volumes(&mut self, inventory: &Inventory) -> bool {
@@ -69,7 +75,7 @@ impl Scheduler {
         }
         for (name, job) in self.state.jobs.iter_mut().filter(|(_, job)| job.header.is_purged) {
             if job.forget_destroyed_volumes(&self.inventory) {
-                self.purged.changed.push(name.clone());
+                self.purged.mark_changed(name);
             }
         }
         if !self.state.jobs.values().any(Job::is_purged_with_volumes) {

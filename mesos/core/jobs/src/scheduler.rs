@@ -318,6 +318,10 @@ impl Scheduler {
             }
             job.record_pending_kill(name, status, now);
             self.agenda.wake(name.job, job.due);
+            if job.header.is_purged {
+                // The status may have settled a tentative pin.
+                self.purged.mark_changed(name.job);
+            }
         }
         match verdict {
             // The executor ends the other members of a group with its main task.

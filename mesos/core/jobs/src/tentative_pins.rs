@@ -6,10 +6,10 @@
 
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{TaskState, TaskStatus};
+use stout::Time;
 
 use crate::instance::{Key, Pin};
 use crate::job::Job;
-use crate::task::Task;
 
 /// What a status says about the launch that was to create the volumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,33 +35,26 @@ impl Launch {
     }
 }
 
+impl Pin {
+    /// Returns whether no task may start, because it could get the released data. That holds on every host, because the
+    /// one with the released volumes may have returned with another name and agent ID.
+    pub(crate) fn is_tentative(&self) -> bool {
+        self.creating_task.is_some()
+    }
+}
+
 impl Job {
-    fn tentative_pin(&self, index: u32) -> Option<&Pin> {
-        self.pin(index).filter(|pin| pin.is_tentative)
-    }
-
-    /// Returns whether no task may start, because it could get the released data.
-    pub(crate) fn may_be_pinned_to_released_volumes(&self, index: u32) -> bool {
-        let is_on_released_host =
-            |pin: &Pin| self.released(index).is_some_and(|it| it.contains(&pin.hostname));
-        self.tentative_pin(index).is_some_and(is_on_released_host)
-    }
-
-    /// Confirms or removes a tentative pin, if the status is that of its task and shows the outcome of the launch.
-    pub(crate) fn review_tentative_pin(&mut self, key: Key, status: &TaskStatus) {
-        let (Some(pin), Some(instance)) = (self.tentative_pin(key.index), self.instances.get(&key)) else {
-            return;
-        };
-        let has_volumes = |task: &Task| task.agent == pin.agent && !task.volumes.is_empty();
-        if !instance.all_tasks().any(|task| task.id == status.task_id.value && has_volumes(task)) {
-            return;
-        }
+    /// Confirms or removes a tentative pin, if the status is that of its task and shows the outcome of the launch. The
+    /// instance may have forgotten the task, as after a stop.
+    pub(crate) fn review_tentative_pin(&mut self, index: u32, status: &TaskStatus, now: Time) {
+        let is_awaited = |pin: &&Pin| pin.creating_task.as_ref() == Some(&status.task_id.value);
+        let Some(pin) = self.pin(index).filter(is_awaited) else { return };
         let reviewed = match Launch::of(status) {
-            Launch::Received => Some(Pin { is_tentative: false, ..pin.clone() }),
-            // This applies to every host, because it may have had another name at the release.
+            Launch::Received => Some(Pin { creating_task: None, ..pin.clone() }),
             Launch::NotStarted => None,
             Launch::Unknown => return,
         };
-        self.instances.get_or_add(Key::permanent(key.index)).edit().pin = reviewed;
+        self.instances.get_or_add(Key::permanent(index)).edit().pin = reviewed;
+        self.due = now;
     }
 }

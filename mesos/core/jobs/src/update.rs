@@ -122,7 +122,7 @@ fn describe(task: &Task, status: &TaskStatus) -> String {
 
 impl Job {
     pub(crate) fn update(&mut self, key: Key, status: &TaskStatus, now: Time) -> Verdict {
-        self.review_tentative_pin(key, status);
+        self.review_tentative_pin(key.index, status, now);
         if let Some(verdict) = self.update_missing_task(key, status, now) {
             return verdict;
         }

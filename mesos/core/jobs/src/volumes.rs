@@ -54,7 +54,7 @@ impl Job {
             hostname: hostname.to_owned(),
             used,
             inherited: None,
-            is_tentative: false,
+            creating_task: None,
         })
     }
 
@@ -108,7 +108,7 @@ impl Job {
             return offer_of_named_volume(offers, spec, key.index).map(Target::Required);
         }
         if let Some(pin) = self.pin(key.index) {
-            if self.may_be_pinned_to_released_volumes(key.index) {
+            if pin.is_tentative() {
                 return None;
             }
             return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);

@@ -242,10 +242,11 @@ impl Scheduler {
             format!("waiting for volume '{id}' on {hostname}{cause}")
         };
         if let Some(pin) = job.pin(index) {
-            if job.may_be_pinned_to_released_volumes(index) {
+            if pin.is_tentative() {
                 return Some(format!(
-                    "volume '{id}' on {} may be the released one; use it with 'mesos job pin {name} {index} AGENT', or \
-                     start empty with 'mesos job release {name} {index}'",
+                    "volume '{id}' on {} may be the released one, because that agent has not reported the task that was to \
+                     create it; use the volume with 'mesos job pin {name} {index} AGENT', or start empty with \
+                     'mesos job release {name} {index}'",
                     pin.hostname
                 ));
             }

@@ -152,6 +152,23 @@ fn instance_waits_for_a_new_volume_whose_task_it_has_never_seen() {
 }
 
 #[test]
+fn purged_job_keeps_a_new_volume_whose_task_is_reported_after_the_purge() {
+    let mut harness = released_without_inventory();
+    harness.cluster.loses_updates = true;
+    harness.set("b", Condition::Normal).run(3);
+    harness.cluster.loses_updates = false;
+    harness.set("b", Condition::Unreachable).fail_over(1).run(10);
+    harness.change(Change::Stop { purge: true }).run(10);
+    // The server stays subscribed only while it has a job.
+    harness.apply_named("other", "command = 'one'; count = 0");
+    harness.set("b", Condition::Normal).set("c", Condition::Normal).run(120);
+    assert_eq!(harness.cluster.tasks_on("b").len(), 0);
+    harness.fail_over(1).run(10);
+    harness.apply(&database(1, "path = 'data'")).run(60);
+    assert_eq!((harness.cluster.tasks_on("b").len(), harness.summary().healthy), (1, 1));
+}
+
+#[test]
 fn operator_decides_if_the_outcome_of_a_launch_beside_a_released_volume_stays_unknown() {
     let mut harness = released_without_inventory();
     harness.cluster.loses_rejections = true;
@@ -181,6 +198,23 @@ fn instance_does_not_return_to_a_released_volume_on_a_renamed_host() {
         harness.cluster.hostname_suffix = ".example";
         harness.set("a", Condition::Normal).run(300);
         assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0), "{case:?}");
+    }
+}
+
+#[test]
+fn instance_does_not_return_to_a_released_volume_on_a_renamed_host_after_an_unreported_launch() {
+    for stops in [false, true] {
+        let mut harness = released_without_inventory();
+        harness.cluster.loses_rejections = true;
+        harness.cluster.hostname_suffix = ".example";
+        harness.set("a", Condition::Normal).run(3);
+        harness.set("a", Condition::Unreachable).fail_over(1).run(100);
+        if stops {
+            harness.change(Change::Stop { purge: false }).run(10);
+            harness.change(Change::Restart { pull: false });
+        }
+        harness.set("a", Condition::Normal).run(300);
+        assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0), "stop: {stops}");
     }
 }
 
