@@ -143,10 +143,18 @@ impl Status {
         BTreeSet::from_iter(rows.map(|row| row.index)).len()
     }
 
+    /// Returns the rows of the running tasks on the agents.
+    fn interrupted<'a>(&'a self, agents: &'a [String]) -> impl Iterator<Item = &'a InstanceStatus> {
+        self.instances.iter().filter(|row| row.state == InstanceState::Running && row.is_on(agents))
+    }
+
+    fn is_pinned_to(&self, agents: &[String]) -> bool {
+        self.interrupted(agents).any(|row| !self.can_move(row))
+    }
+
     /// Returns what a drain of the agents with these IDs would do to this job, if that needs attention.
     pub fn interruption(&self, agents: &[String]) -> Option<Interruption> {
-        let is_interrupted = |row: &InstanceStatus| row.state == InstanceState::Running && row.is_on(agents);
-        if self.spec.kind != Kind::Service || !self.instances.iter().any(is_interrupted) {
+        if self.spec.kind != Kind::Service || self.interrupted(agents).next().is_none() {
             return None;
         }
         let Summary { name, count, .. } = &self.summary;
@@ -154,7 +162,7 @@ impl Status {
         let minimum = self.spec.min_healthy(self.spec.count).min(*count);
         let is_below_minimum = left < minimum as usize;
         let breaks_min_healthy = is_below_minimum && self.spec.update.min_healthy.is_some();
-        let is_pinned = self.instances.iter().any(|row| is_interrupted(row) && !self.can_move(row));
+        let is_pinned = self.is_pinned_to(agents);
         let consequence = if breaks_min_healthy {
             format!(", but its min_healthy is {minimum}")
         } else if is_pinned {
@@ -170,17 +178,16 @@ impl Status {
 
     /// Returns a warning if `min_healthy` would depend on tasks whose agents may be disconnected.
     fn unverified_minimum(&self, agents: &[String]) -> Option<Interruption> {
-        let is_interrupted = |row: &&InstanceStatus| row.state == InstanceState::Running && row.is_on(agents);
-        let interrupted = || self.instances.iter().filter(is_interrupted);
+        let is_interrupted = self.interrupted(agents).next().is_some();
         let name = &self.summary.name;
-        (interrupted().next().is_some() && self.spec.min_healthy(self.spec.count) > 0).then(|| Interruption {
+        (is_interrupted && self.spec.min_healthy(self.spec.count) > 0).then(|| Interruption {
             job: name.clone(),
             message: format!(
                 "job {name} may go below its min_healthy, because the master does not tell the job server which \
                  agents are connected; see the job server's log"
             ),
             breaks_min_healthy: false,
-            is_pinned: interrupted().any(|row| !self.can_move(row)),
+            is_pinned: self.is_pinned_to(agents),
             is_in_doubt: true,
         })
     }
