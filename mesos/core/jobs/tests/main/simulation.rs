@@ -5,6 +5,7 @@ mod combined;
 mod rules;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::time::Duration;
 
 use mesos_jobs::view::{InstanceStatus, JobState};
 use rand::SeedableRng;
@@ -94,6 +95,13 @@ impl Simulation {
         }
     }
 
+    fn survive_without_inventory(&mut self) {
+        self.harness.cluster.lacks_inventory = true;
+        // A released volume is not offered until its old task has ended.
+        self.harness.cluster.kill_delay = Duration::from_secs(2);
+        self.survive();
+    }
+
     fn survive(&mut self) {
         self.apply_good_files();
         self.run(30);
@@ -148,6 +156,17 @@ fn sweep(seeds: std::ops::Range<u64>, scenario: fn(&mut Simulation)) {
 #[test]
 fn rules_hold_for_10_seeds() {
     simulate(0..10);
+}
+
+#[test]
+fn rules_hold_without_an_inventory_for_10_seeds() {
+    sweep(0..10, Simulation::survive_without_inventory);
+}
+
+#[test]
+#[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
+fn rules_hold_without_an_inventory_for_10_000_seeds() {
+    sweep(0..10_000, Simulation::survive_without_inventory);
 }
 
 #[test]

@@ -463,11 +463,19 @@ impl Model {
         self.filters.insert((agent.to_owned(), role.to_owned()), (declined, until));
     }
 
+    /// Only a server without an inventory may try that. Its launches then fail.
+    fn creates_existing_volume(&self, accept: &call::Accept) -> bool {
+        let (agent, _) = accept.offer_ids[0].value.split_once(' ').unwrap();
+        let mut created = accept.operations.iter().flat_map(|it| &it.create).flat_map(|it| &it.volumes);
+        self.lacks_inventory && created.any(|volume| has_volume(&self.agents[agent], volume))
+    }
+
     pub(super) fn observations(&self, call: &Call) -> Vec<Observation> {
         let operations = call.accept.iter().flat_map(|accept| &accept.operations);
         let groups = operations.clone().flat_map(|it| &it.launch_group).map(|it| &it.task_group.tasks[0]);
         let tasks = operations.flat_map(|it| &it.launch).flat_map(|launch| &launch.task_infos).chain(groups);
-        let launches = tasks.map(|task| Observation::Launch(Box::new(task.clone())));
+        let is_rejected = call.accept.as_ref().is_some_and(|accept| self.creates_existing_volume(accept));
+        let launches = tasks.filter(|_| !is_rejected).map(|task| Observation::Launch(Box::new(task.clone())));
         let kills = call.kill.iter().map(|kill| Observation::Kill(kill.task_id.value.clone()));
         launches.chain(kills).filter(|_| self.is_subscribed).collect()
     }
@@ -527,13 +535,11 @@ impl Model {
         let offer = &accept.offer_ids[0].value;
         let (agent, role) = offer.split_once(' ').unwrap();
         let mut tasks = Vec::new();
-        let mut has_duplicate_volume = false;
+        let has_duplicate_volume = self.creates_existing_volume(&accept);
         for operation in accept.operations {
             let total = self.agents.get_mut(agent).unwrap();
             for volume in operation.create.unwrap_or_default().volumes {
-                let id = &volume.disk.as_ref().unwrap().persistence.as_ref().unwrap().id;
-                if self.lacks_inventory && total.iter().any(|it| it.persistence_id() == Some(id)) {
-                    has_duplicate_volume = true;
+                if has_duplicate_volume && has_volume(total, &volume) {
                     continue;
                 }
                 *total -= &Resources::parse(&format!("disk:{}", volume.scalar.unwrap().value), "*").unwrap();
@@ -732,4 +738,9 @@ fn listed(info: &TaskInfo, state: TaskState) -> Task {
         user: info.command.as_ref().and_then(|command| command.user.clone()),
         ..Task::default()
     }
+}
+
+fn has_volume(total: &Resources, volume: &mesos_api::v1::Resource) -> bool {
+    let id = &volume.disk.as_ref().unwrap().persistence.as_ref().unwrap().id;
+    total.iter().any(|it| it.persistence_id() == Some(id))
 }

@@ -46,9 +46,29 @@ const ACTIONS: [fn(&mut Simulation); 22] = [
     Simulation::repair,
 ];
 
+/// The actions under a master that refuses the inventory, without which a lost log cannot be recovered.
+const ACTIONS_WITHOUT_INVENTORY: [fn(&mut Simulation); 14] = [
+    Simulation::update,
+    Simulation::make_mistake,
+    Simulation::scale,
+    Simulation::purge,
+    Simulation::replace_host,
+    Simulation::replace_host,
+    Simulation::drain,
+    Simulation::partition_agent,
+    Simulation::partition_all_agents,
+    Simulation::kill_task,
+    Simulation::fail_server,
+    Simulation::fail_master,
+    Simulation::return_agent,
+    Simulation::repair,
+];
+
 impl Simulation {
     pub(super) fn act(&mut self) {
-        let action = *ACTIONS.choose(&mut self.random).unwrap();
+        let actions: &[_] =
+            if self.harness.cluster.lacks_inventory { &ACTIONS_WITHOUT_INVENTORY } else { &ACTIONS };
+        let action = *actions.choose(&mut self.random).unwrap();
         action(self);
         let pause = if self.random.random_bool(0.15) { 100..400 } else { 1..30 };
         let seconds = self.random.random_range(pause);
@@ -154,6 +174,27 @@ impl Simulation {
             if self.rules.home_of(instance).is_none() {
                 self.backup = None;
             }
+        }
+    }
+
+    /// Releases an instance. Its agent may return at once, and a rejected launch there may go unreported.
+    fn replace_host(&mut self) {
+        // An instance needs an agent on which it has released no volume.
+        if self.rules.released_volumes() == 2 {
+            return;
+        }
+        let instance = self.random.random_range(0..2);
+        let Some(agent) = self.rules.home_of(instance).map(str::to_owned) else { return };
+        self.set(&agent, Condition::Unreachable);
+        self.run(2);
+        if self.harness.try_change("db", Change::Release { instance }).is_err() {
+            return;
+        }
+        self.note(&format!("release db {instance}"));
+        self.rules.allow_new_data(&self.harness, instance);
+        self.harness.cluster.loses_rejections = self.random.random_bool(0.5);
+        if self.random.random_bool(0.5) {
+            self.set(&agent, Condition::Normal);
         }
     }
 

@@ -93,6 +93,10 @@ impl Rules {
         self.data.get(&index).map(|(agent, _)| agent.as_str())
     }
 
+    pub(super) fn released_volumes(&self) -> usize {
+        self.released.len()
+    }
+
     pub(super) fn have_all_instances_data(&self) -> bool {
         self.data.len() == 2
     }
@@ -292,7 +296,9 @@ fn check_causes(harness: &Harness, Status { summary, instances, .. }: &Status) {
     }
     if let Some(failed) = rollout.failed_task.as_ref().filter(|_| summary.kind.is_service()) {
         let end = harness.cluster.ends.get(&failed.task_id).map(|(state, _)| *state);
-        assert_eq!(end, Some(TaskState::TaskFailed), "rule D: {failed:?} has not failed");
+        let has_met_released_volume = harness.cluster.lacks_inventory && end == Some(TaskState::TaskError);
+        let has_failed = end == Some(TaskState::TaskFailed) || has_met_released_volume;
+        assert!(has_failed, "rule D: {failed:?} has not failed, but ended as {end:?}");
     }
     for row in instances {
         let needs_reason =
