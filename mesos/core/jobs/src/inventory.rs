@@ -4,6 +4,7 @@
 //! task, also needs to know what exists.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use mesos_api::ext::v1::AgentDirectory;
@@ -28,6 +29,13 @@ const RETRY_DELAY: Duration = Duration::from_secs(1);
 const AGE_MAX: Duration = Duration::from_secs(30);
 /// How long the executors of a restarted agent may need to report what has happened during its absence.
 const CATCH_UP_TIME: Duration = Duration::from_secs(4);
+/// The time within which a master with default flags reports a lost agent, which takes up to 90 seconds, or a restarted
+/// agent reports a lost task.
+const LOSS_DETECTION_TIME: Duration = Duration::from_secs(120);
+/// How often a master that refuses the inventory is asked again while that time must pass.
+const PROBE_INTERVAL: Duration = Duration::from_secs(5);
+/// A longer time between two refusals starts it over, because a master that is suspended counts no missed pings.
+const PROBE_GAP_MAX: Duration = Duration::from_secs(20);
 
 /// The parts of the inventory to request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -104,6 +112,8 @@ pub(crate) struct Inventory {
     error: Option<InventoryError>,
     /// When the latest request that failed was sent.
     failed_at: Time,
+    /// When the first and the last request of the latest series of refusals were sent.
+    refusals: Option<RangeInclusive<Time>>,
     /// When the agents were requested.
     read_at: Option<Time>,
     agents: BTreeMap<String, KnownAgent>,
@@ -167,8 +177,22 @@ impl Inventory {
         }
     }
 
+    /// Returns whether an agent that was lost at this time would be known to be: the agents have been read since, or a
+    /// master that refuses them has run for long enough to report it as unreachable.
+    pub(crate) fn shows_losses_before(&self, time: Time) -> bool {
+        let has_lasted = |it: &RangeInclusive<Time>| time.max(*it.start()) + LOSS_DETECTION_TIME <= *it.end();
+        self.is_read_since(time) || self.is_unsupported() && self.refusals.as_ref().is_some_and(has_lasted)
+    }
+
+    /// Returns whether a request is due for [`shows_losses_before`](Self::shows_losses_before), and otherwise sets a timer.
+    pub(crate) fn is_probe_due(&self, step: &mut Step) -> bool {
+        let due = self.failed_at + PROBE_INTERVAL;
+        step.wake_at(due);
+        due <= step.now || !self.is_unsupported()
+    }
+
     /// Returns whether the latest request has succeeded, and was sent at this time or later.
-    pub(crate) fn is_read_since(&self, since: Time) -> bool {
+    fn is_read_since(&self, since: Time) -> bool {
         self.error.is_none() && self.read_at.is_some_and(|read_at| read_at >= since)
     }
 
@@ -204,6 +228,10 @@ impl Inventory {
     }
 
     pub(crate) fn record_error(&mut self, error: InventoryError, requested_at: Time) {
+        if matches!(error, InventoryError::Unsupported(_)) {
+            let series = self.refusals.take().filter(|series| requested_at <= *series.end() + PROBE_GAP_MAX);
+            self.refusals = Some(series.map_or(requested_at, |series| *series.start())..=requested_at);
+        }
         self.error = Some(error);
         self.failed_at = requested_at;
     }

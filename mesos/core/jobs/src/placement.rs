@@ -19,6 +19,7 @@ use crate::launch::{self, Definition, Launch};
 use crate::launch_outages::LaunchOutages;
 use crate::offers::{Offered, Offers};
 use crate::quota::{Charge, Outlook};
+use crate::returning::ReturningTasks;
 use crate::room::Room;
 use crate::shortage::Misfit;
 use crate::spec::Spec;
@@ -44,6 +45,7 @@ pub(crate) struct Placement<'a> {
     pub(crate) inventory: &'a Inventory,
     pub(crate) subscription: &'a Subscription,
     pub(crate) outages: &'a LaunchOutages,
+    pub(crate) returning_tasks: &'a ReturningTasks,
     /// The serial number of the latest task.
     pub(crate) launches: &'a mut u64,
     pub(crate) principal: Option<&'a str>,

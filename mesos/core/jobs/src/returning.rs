@@ -6,18 +6,14 @@
 
 use std::collections::BTreeMap;
 use std::mem::take;
-use std::time::Duration;
 
 use mesos_api::v1::TaskStatus;
 use stout::Time;
 
+use crate::inventory::Scope;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
 use crate::task::{Presence, TaskName};
-
-/// The time within which a master with default flags reports a lost agent, which takes up to 90 seconds, or a restarted
-/// agent reports a lost task.
-pub(crate) const LOSS_DETECTION_TIME: Duration = Duration::from_secs(120);
 
 /// The delayed updates, by the ID of the main task.
 pub(crate) type ReturningTasks = BTreeMap<String, DelayedUpdates>;
@@ -30,12 +26,27 @@ pub(crate) struct DelayedUpdates {
     is_logged: bool,
 }
 
+impl DelayedUpdates {
+    /// Returns whether the task has not ended, and is unreachable again.
+    fn is_missing_again(&self, id: &str) -> bool {
+        let own = || self.statuses.iter().filter(|status| status.task_id.value == id).map(Presence::of);
+        own().next_back() == Some(Presence::Missing) && own().all(|presence| presence != Presence::Terminated)
+    }
+}
+
 impl Scheduler {
     /// Handles a status update, now or once the agents have been read.
     pub(crate) fn receive_update(&mut self, status: TaskStatus, now: Time) {
         let Some(id) = self.returning_task_of(&status) else { return self.update(status, now) };
         let none_yet = || DelayedUpdates { since: now, statuses: Vec::new(), is_logged: false };
-        self.returning_tasks.entry(id).or_insert_with(none_yet).statuses.push(status);
+        let delayed = self.returning_tasks.entry(id.clone()).or_insert_with(none_yet);
+        delayed.statuses.push(status);
+        if delayed.is_missing_again(&id) {
+            // A kill would not reach it, so it stays missing. Its agent repeats the updates at its next return.
+            let latest = delayed.statuses.pop();
+            self.returning_tasks.remove(&id);
+            self.end_delay(&id, latest.into_iter().collect(), now);
+        }
     }
 
     /// Returns the ID of the main task if this update must wait.
@@ -51,22 +62,21 @@ impl Scheduler {
         self.state.job(name.job).is_some_and(|job| job.return_depends_on_connections(name.key, id))
     }
 
-    fn is_delay_over(&self, id: &str, since: Time, now: Time) -> bool {
-        let has_timed_out = self.inventory.is_unsupported() && since + LOSS_DETECTION_TIME <= now;
-        self.inventory.is_read_since(since) || has_timed_out || !self.is_return_contested(id)
+    fn is_delay_over(&self, id: &str, since: Time) -> bool {
+        self.inventory.shows_losses_before(since) || !self.is_return_contested(id)
     }
 
-    /// Requests a step for the end of each delay. This step may have ended one, as by stopping the replacement.
-    pub(crate) fn wake_for_delayed_updates(&self, step: &mut Step) {
-        if !step.is_subscribed {
+    /// Keeps asking the master during a delay. Requests another step if this one has ended a delay, as by stopping the
+    /// replacement.
+    pub(crate) fn watch_delayed_updates(&mut self, step: &mut Step) {
+        if !step.is_subscribed || self.returning_tasks.is_empty() {
             return;
         }
-        for (id, delayed) in &self.returning_tasks {
-            if self.is_return_contested(id) {
-                step.wake_at(delayed.since + LOSS_DETECTION_TIME);
-            } else {
-                step.repeat();
-            }
+        if self.returning_tasks.keys().any(|id| !self.is_return_contested(id)) {
+            step.repeat();
+        }
+        if self.inventory.is_probe_due(step) {
+            self.inventory.want(Scope::Agents);
         }
     }
 
@@ -87,7 +97,7 @@ impl Scheduler {
             return;
         }
         for (id, mut delayed) in take(&mut self.returning_tasks) {
-            if !self.is_delay_over(&id, delayed.since, now) {
+            if !self.is_delay_over(&id, delayed.since) {
                 if !delayed.is_logged && self.inventory.is_settled_since(delayed.since) {
                     delayed.is_logged = true;
                     self.step.log(format!(
@@ -99,15 +109,22 @@ impl Scheduler {
                 self.returning_tasks.insert(id, delayed);
                 continue;
             }
-            if let Some(name) = TaskName::parse(&id)
-                && let Some(job) = self.state.jobs.get_mut(name.job)
-                && let Some(instance) = job.instances.get_mut(&name.key)
-            {
-                instance.mark_unreported_tasks(&self.inventory, now);
-            }
-            for status in delayed.statuses {
-                self.update(status, now);
-            }
+            self.end_delay(&id, delayed.statuses, now);
+        }
+    }
+
+    fn end_delay(&mut self, id: &str, statuses: Vec<TaskStatus>, now: Time) {
+        if let Some(name) = TaskName::parse(id)
+            && let Some(job) = self.state.jobs.get_mut(name.job)
+            && let Some(instance) = job.instances.get_mut(&name.key)
+        {
+            instance.mark_unreported_tasks(&self.inventory, now);
+            // An update may get the resources of the returned task, instead of stopping the replacement first.
+            instance.renew_request();
+            job.due = now;
+        }
+        for status in statuses {
+            self.update(status, now);
         }
     }
 }

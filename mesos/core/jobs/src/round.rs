@@ -111,6 +111,7 @@ impl Scheduler {
             inventory: &self.inventory,
             subscription: &self.subscription,
             outages: &self.launch_outages,
+            returning_tasks: &self.returning_tasks,
             launches: &mut self.state.identity.launches,
             principal: self.framework.principal.as_deref(),
             framework_id: self.state.identity.framework_id.as_deref(),

@@ -392,7 +392,7 @@ impl Scheduler {
         self.poll_awaited_agents(&mut step);
         self.poll_for_duplicate_volumes(&mut step);
         self.poll_stranded_tasks(&mut step);
-        self.wake_for_delayed_updates(&mut step);
+        self.watch_delayed_updates(&mut step);
         self.announce_demand(&mut step);
         offers.respond(&mut step);
         self.deliver_endpoints(&advanced, &entry, &mut step);

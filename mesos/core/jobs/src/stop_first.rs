@@ -65,6 +65,11 @@ impl Job {
         let mut blockers = self.blockers();
         // Nor are there any for a role that the master has rejected.
         blockers.retain(|blocker| placement.subscription.has_role(&blocker.spec.role));
+        // A task that has returned is about to free its resources, or to take over.
+        blockers.retain(|blocker| {
+            let mut tasks = self.instances.get(&blocker.key).into_iter().flat_map(Instance::all_tasks);
+            !tasks.any(|task| placement.returning_tasks.contains_key(&task.id))
+        });
         let must_wait =
             self.awaits_digests(&self.header.current) || self.is_paused_by_drain(placement.inventory);
         if blockers.is_empty() || must_wait {

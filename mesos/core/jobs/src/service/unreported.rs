@@ -11,7 +11,6 @@ use super::pass::{Passes, Stage};
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
-use crate::returning::LOSS_DETECTION_TIME;
 use crate::rollout::Progress;
 use crate::spec::Kind;
 use crate::step::Step;
@@ -25,10 +24,9 @@ impl Task {
         !self.is_healthy() && !self.is_stopping()
     }
 
-    /// Returns until when it may turn out to have been dead at the return of another task, unless the agents show that.
-    fn contested_until(&self, inventory: &Inventory) -> Option<Time> {
-        let since = Time::from_nanos(self.contested_at?);
-        (!inventory.is_read_since(since)).then(|| since + LOSS_DETECTION_TIME)
+    /// Returns whether it may turn out to have been dead at the return of another task.
+    fn is_contested(&self, inventory: &Inventory) -> bool {
+        self.contested_at.is_some_and(|time| !inventory.shows_losses_before(Time::from_nanos(time)))
     }
 }
 
@@ -37,7 +35,10 @@ impl Instance {
     pub(crate) fn mark_unreported_tasks(&mut self, inventory: &Inventory, now: Time) {
         let has_several_tasks = self.has_several_tasks();
         for task in self.tasks_mut() {
-            let is_contested = has_several_tasks && task.contested_until(inventory) > Some(now);
+            let is_contested = has_several_tasks && task.is_contested(inventory);
+            if !is_contested && task.contested_at.is_some() {
+                task.edit().contested_at = None;
+            }
             let may_have_died =
                 task.is_healthy() && (is_contested || inventory.is_catching_up(&task.agent, now));
             let is_withheld = !task.is_stopping() && inventory.may_withhold_updates(&task.agent);
@@ -82,8 +83,8 @@ impl Job {
         for instance in self.instances.values_mut() {
             instance.mark_unreported_tasks(inventory, step.now);
         }
-        for end in self.tasks().filter_map(|task| task.contested_until(inventory)) {
-            step.wake_at(end);
+        if self.tasks().any(|task| task.contested_at.is_some()) && inventory.is_probe_due(step) {
+            step.needs_agents = true;
         }
         if self.awaits_reconnection() || self.must_notice_disconnection(step.now) {
             inventory.poll(POLL_INTERVAL, step);

@@ -262,6 +262,41 @@ fn task_takes_over_from_a_lost_replacement_if_the_master_never_lists_its_agents(
 }
 
 #[test]
+fn two_minutes_start_over_after_the_master_has_hung() {
+    for (is_outdated, restart) in cases_without_inventory() {
+        let (mut harness, original, _) = replaced_without_inventory(is_outdated);
+        harness.set("b", Condition::Disconnected);
+        return_with(&mut harness, restart);
+        harness.run(10);
+        harness.cluster.fails_inventory = true;
+        harness.run(60);
+        harness.cluster.fails_inventory = false;
+        harness.run(85);
+        assert_eq!(harness.cluster.tasks_on("a"), [original], "{is_outdated}, {restart:?}");
+    }
+}
+
+#[test]
+fn task_is_not_forgotten_if_its_agent_becomes_unreachable_again_during_the_wait() {
+    let (mut harness, original, _) = replaced_without_inventory(false);
+    harness.set("a", Condition::Normal).run(10);
+    harness.set("a", Condition::Unreachable).run(200);
+    harness.set("b", Condition::Unreachable).run(10);
+    harness.set("a", Condition::Normal).run(10);
+    assert_eq!((harness.cluster.tasks_on("a"), harness.summary().healthy), (vec![original], 1));
+}
+
+#[test]
+fn update_waits_for_the_resources_of_a_returned_task_instead_of_stopping_its_replacement() {
+    let (mut harness, ..) = replaced("ports.http = 1099");
+    harness.cluster.lacks_inventory = true;
+    harness.set("a", Condition::Normal).run(10);
+    let fewest_healthy = harness.apply("command = 'two'; ports.http = 1099").run(200);
+    assert_eq!((harness.placement().as_str(), fewest_healthy), ("a", 1));
+    assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded);
+}
+
+#[test]
 fn task_that_returns_between_two_subscriptions_stays_while_its_replacement_is_disconnected() {
     let (mut harness, original, _) = replaced("env.A = 'a'");
     harness.send(Event::CallFailed("timeout".to_owned()));
