@@ -13,6 +13,7 @@ use crate::room::Room;
 use crate::spec::{Spec, is_default};
 use crate::step::Step;
 use crate::task::{Phase, Task};
+use crate::tentative_pins::NewVolumes;
 use crate::tracked::Tracked;
 
 /// Identifies an instance within its job.
@@ -180,10 +181,9 @@ pub(crate) struct Pin {
     /// The local volumes of the latest adopted task, until this log launches another.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) inherited: Option<InheritedVolumes>,
-    /// The ID of the task whose launch was to create the volumes, while the agent may have the released ones instead. See
-    /// `tentative_pins`.
+    /// Set if the agent may also have released volumes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) creating_task: Option<String>,
+    pub(crate) new_volumes: Option<NewVolumes>,
 }
 
 /// The data that an instance had, according to the master.

@@ -507,6 +507,11 @@ impl Inventory {
         if !self.is_log_incomplete {
             return Vec::new();
         }
+        self.agents_with_volumes(prefix)
+    }
+
+    /// Returns the agents that have a volume with this prefix in any role.
+    pub(crate) fn agents_with_volumes(&self, prefix: &str) -> Vec<&str> {
         self.volumes
             .iter()
             .filter(|volume| volume.id.starts_with(prefix))

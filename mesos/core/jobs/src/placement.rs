@@ -154,7 +154,13 @@ impl Job {
             let may_start = placement.awaited.is_empty()
                 || claim.is_some_and(|room| room.has_quota_for(spec))
                 || placement.quota_obstacle(spec, owned).is_none();
-            let target = if may_start { self.target(key, spec, since, placement, step) } else { None };
+            let mut target = if may_start { self.target(key, spec, since, placement, step) } else { None };
+            if let Some(Target::Required(position)) = target
+                && self.is_offered_released_volume(&placement.offers.agents[position], spec, key.index)
+            {
+                shortage.add(&placement.offers.agents[position].agent, Misfit::ReleasedVolume);
+                target = None;
+            }
             if let Some(Target::AnyExcept(stale)) = &target {
                 for position in stale {
                     shortage.add(&placement.offers.agents[*position].agent, Misfit::ReleasedVolume);
@@ -169,14 +175,12 @@ impl Job {
                 }
                 let name = TaskName { job: &spec.name, key, serial: *placement.launches, member: None };
                 let offered = &mut placement.offers.agents[position];
-                let may_meet_released_volumes = placement.inventory.is_unsupported()
-                    && self.pin(key.index).is_none()
-                    && self.released(key.index).is_some();
+                let new_volumes = self.new_volumes_after_launch(name, spec, placement.inventory);
                 self.launch(name, &definition, placement.framework_id, offered, claim, step.now);
-                if may_meet_released_volumes
+                if new_volumes.is_some()
                     && let Some(pin) = &mut self.instances.get_or_add(Key::permanent(key.index)).edit().pin
                 {
-                    pin.creating_task = Some(name.id());
+                    pin.new_volumes = new_volumes;
                 }
                 if self.awaits_digests(&version) {
                     // The next pass records the demand of the others.

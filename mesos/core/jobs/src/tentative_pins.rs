@@ -3,13 +3,43 @@
 //! A released volume is not offered while its old task uses it. The master then fails to create the new one, and
 //! rejects the launch. Until a status tells which happened, the pin is neither trusted nor removed: the agent may have
 //! the released data, or data that the new task has written.
+//!
+//! A launch proves this only for its own volumes. A later version can name another, which the agent may have as well.
+
+use std::collections::BTreeSet;
 
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{TaskState, TaskStatus};
+use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::instance::{Key, Pin};
+use crate::inventory::Inventory;
 use crate::job::Job;
+use crate::offers::Offered;
+use crate::spec::Spec;
+use crate::task::TaskName;
+
+/// The volumes on a pinned agent that are known not to be released ones.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct NewVolumes {
+    created: BTreeSet<LocalVolume>,
+    /// While it is set, the pin is tentative.
+    creation: Option<Creation>,
+}
+
+/// A launch that was to create volumes, and whose outcome is not known.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Creation {
+    task: String,
+    volumes: BTreeSet<LocalVolume>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct LocalVolume {
+    role: String,
+    id: String,
+}
 
 /// What a status says about the launch that was to create the volumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,22 +69,60 @@ impl Pin {
     /// Returns whether no task may start, because it could get the released data. That holds on every host, because the
     /// one with the released volumes may have returned with another name and agent ID.
     pub(crate) fn is_tentative(&self) -> bool {
-        self.creating_task.is_some()
+        self.new_volumes.as_ref().is_some_and(|new| new.creation.is_some())
     }
 }
 
 impl Job {
-    /// Confirms or removes a tentative pin, if the status is that of its task and shows the outcome of the launch. The
-    /// instance may have forgotten the task, as after a stop.
-    pub(crate) fn review_tentative_pin(&mut self, index: u32, status: &TaskStatus, now: Time) {
-        let is_awaited = |pin: &&Pin| pin.creating_task.as_ref() == Some(&status.task_id.value);
-        let Some(pin) = self.pin(index).filter(is_awaited) else { return };
-        let reviewed = match Launch::of(status) {
-            Launch::Received => Some(Pin { creating_task: None, ..pin.clone() }),
-            Launch::NotStarted => None,
-            Launch::Unknown => return,
+    /// Returns whether an offer of the pinned agent has a volume of the definition that was not created after the release.
+    pub(crate) fn is_offered_released_volume(&self, offered: &Offered, spec: &Spec, index: u32) -> bool {
+        let Some(new) = self.pin(index).and_then(|pin| pin.new_volumes.as_ref()) else { return false };
+        local_volumes(spec, index)
+            .any(|volume| offered.available.has_volume(&volume.id) && !new.created.contains(&volume))
+    }
+
+    /// Returns what the pin must remember once this task is launched.
+    pub(crate) fn new_volumes_after_launch(
+        &self,
+        task: TaskName<'_>,
+        spec: &Spec,
+        inventory: &Inventory,
+    ) -> Option<NewVolumes> {
+        let index = task.key.index;
+        let created = match self.pin(index) {
+            _ if !spec.has_local_volumes() => return None,
+            Some(pin) => pin.new_volumes.as_ref()?.created.clone(),
+            None if inventory.is_unsupported() && self.released(index).is_some() => BTreeSet::new(),
+            None => return None,
         };
-        self.instances.get_or_add(Key::permanent(index)).edit().pin = reviewed;
+        let volumes: BTreeSet<_> = local_volumes(spec, index).filter(|it| !created.contains(it)).collect();
+        let creation = (!volumes.is_empty()).then(|| Creation { task: task.id(), volumes });
+        Some(NewVolumes { created, creation })
+    }
+
+    /// Settles a tentative pin, if the status is that of its task and shows the outcome of the launch. The instance may
+    /// have forgotten the task, as after a stop.
+    pub(crate) fn review_tentative_pin(&mut self, index: u32, status: &TaskStatus, now: Time) {
+        let creation = self.pin(index).and_then(|pin| pin.new_volumes.as_ref()?.creation.as_ref());
+        if creation.is_none_or(|creation| creation.task != status.task_id.value) {
+            return;
+        }
+        let launch = Launch::of(status);
+        if launch == Launch::Unknown {
+            return;
+        }
+        let owner = self.instances.get_or_add(Key::permanent(index)).edit();
+        let Some(new) = owner.pin.as_mut().and_then(|pin| pin.new_volumes.as_mut()) else { return };
+        let received = new.creation.take().filter(|_| launch == Launch::Received);
+        new.created.extend(received.into_iter().flat_map(|creation| creation.volumes));
+        if new.created.is_empty() {
+            owner.pin = None;
+        }
         self.due = now;
     }
+}
+
+fn local_volumes(spec: &Spec, index: u32) -> impl Iterator<Item = LocalVolume> {
+    let ids = spec.local_volumes().map(move |volume| volume.persistence_id(&spec.name, index));
+    ids.map(|id| LocalVolume { role: spec.role.clone(), id })
 }

@@ -54,7 +54,7 @@ impl Job {
             hostname: hostname.to_owned(),
             used,
             inherited: None,
-            creating_task: None,
+            new_volumes: None,
         })
     }
 
@@ -210,9 +210,9 @@ impl Job {
         if let Some(position) = offers.position(&pin.agent, &spec.role) {
             return Some(position);
         }
-        // An agent keeps its volumes when it registers with a new ID. On a host with a released volume, the two
-        // cannot be told apart.
-        if self.released(index).is_some_and(|released| released.contains(&pin.hostname)) {
+        // An agent keeps its volumes when it registers with a new ID. After a release, they could be the released ones,
+        // because a hostname can pass to another machine.
+        if self.released(index).is_some() {
             return None;
         }
         let is_same_host =
@@ -248,7 +248,7 @@ pub(crate) fn home(inventory: &Inventory, spec: &Spec, index: u32) -> Home {
 }
 
 /// Returns the offers of the agents that have a volume of a released instance, or may have one. Every such volume is
-/// stale, also one with another path, which a later version may name again.
+/// stale, also one with another path or role, which a later version may name again.
 fn offers_with_released_volumes(
     placement: &Placement<'_>,
     spec: &Spec,
@@ -257,6 +257,7 @@ fn offers_with_released_volumes(
 ) -> BTreeSet<usize> {
     let Placement { offers, inventory, .. } = placement;
     let prefix = format!("{}.{index}.", spec.name);
+    let holders = inventory.agents_with_volumes(&prefix);
     let mut stale = BTreeSet::new();
     for (position, offered) in offers.to_role(&spec.role) {
         if offered.available.has_volume_with_prefix(&prefix) {
@@ -264,8 +265,7 @@ fn offers_with_released_volumes(
         } else if inventory.agent(&offered.agent).is_none() && !inventory.is_unsupported() {
             step.needs_agents = true;
             stale.insert(position);
-        } else if inventory.volumes_with_prefix(&spec.role, &prefix).any(|(_, agent)| agent == offered.agent)
-        {
+        } else if holders.contains(&offered.agent.as_str()) {
             // An offer lacks a volume while a task uses it, as the old one does if it returns with its agent.
             inventory.poll(RELEASED_VOLUME_POLL_INTERVAL, step);
             stale.insert(position);

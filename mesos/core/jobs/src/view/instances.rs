@@ -234,6 +234,10 @@ impl Scheduler {
                 }
                 Some(Misfit::VolumeUnavailable { .. }) => format!("; it is destroyed or in use; {release}"),
                 Some(misfit) => format!("; {misfit}"),
+                None if is_overdue && job.released(index).is_some() => format!(
+                    "; the agent is drained, unreachable or full, or has a new ID (see 'mesos agents'); select a new ID \
+                     with 'mesos job pin {name} {index} AGENT'; if the agent is lost, {release}"
+                ),
                 None if is_overdue => format!(
                     "; the agent is drained, unreachable or full (see 'mesos agents'); if it is lost, {release}"
                 ),

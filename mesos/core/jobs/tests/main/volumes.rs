@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use mesos_api::v1::TaskState;
+use mesos_api::v1::{Resource, TaskInfo, TaskState};
 use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Error, Volumes};
+use mesos_jobs::{Change, Error, RolloutState, Volumes};
 
 use crate::harness::{Condition, Harness, spec};
 
@@ -216,6 +216,69 @@ fn instance_does_not_return_to_a_released_volume_on_a_renamed_host_after_an_unre
         harness.set("a", Condition::Normal).run(300);
         assert_eq!((harness.launches().len(), harness.tasks().len()), (1, 0), "stop: {stops}");
     }
+}
+
+#[test]
+fn instance_does_not_return_to_a_released_volume_whose_host_has_taken_the_name_of_the_current_one() {
+    for lacks_inventory in [false, true] {
+        let mut harness = moved();
+        harness.cluster.lacks_inventory = lacks_inventory;
+        harness.set("a", Condition::Unreachable).set("b", Condition::Unreachable).run(1);
+        harness.cluster.destroy_tasks("b");
+        let released = harness.cluster.agents["a"].clone();
+        harness.cluster.agents.insert("b+".to_owned(), released);
+        harness.set("b+", Condition::Normal).run(100);
+        assert_eq!(harness.tasks().len(), 0, "{lacks_inventory}");
+        assert!(harness.reason().contains("'mesos job pin job 0 AGENT'"), "{}", harness.reason());
+        harness.set("b", Condition::Normal).run(100);
+        assert_eq!(harness.placement(), "b", "{lacks_inventory}");
+    }
+}
+
+#[test]
+fn version_that_names_a_released_volume_again_does_not_get_it() {
+    let original = database(1, "path = 'data'");
+    let other_path = database(1, "path = 'other'");
+    let changes = [other_path.replace("'db'", "'other'"), other_path];
+    for (lacks_inventory, changed) in
+        [false, true].into_iter().flat_map(|it| changes.iter().map(move |file| (it, file)))
+    {
+        let mut harness = started(&["a"], 1);
+        harness.cluster.lacks_inventory = lacks_inventory;
+        harness.cluster.kill_delay = Duration::from_secs(20);
+        harness.fail_over(1).run(10);
+        harness.set("a", Condition::Unreachable).run(10);
+        harness.change(Change::Release { instance: 0 }).run(10);
+        harness.change(Change::Apply { spec: spec(changed).into(), volumes: Volumes::MayChange }).run(10);
+        harness.set("a", Condition::Normal).run(60);
+        harness.change(Change::Apply { spec: spec(&original).into(), volumes: Volumes::MayChange }).run(120);
+        let has_original_volume = |task: &&&TaskInfo| {
+            let is_original = |it: &Resource| {
+                let persistence = it.disk.as_ref().and_then(|disk| disk.persistence.as_ref());
+                persistence.is_some_and(|volume| volume.id == "job.0.data")
+                    && it.reservations[0].role() == "db"
+            };
+            task.resources.iter().any(is_original)
+        };
+        assert_eq!(
+            harness.launches().iter().filter(has_original_volume).count(),
+            1,
+            "{lacks_inventory}, {changed}"
+        );
+    }
+}
+
+#[test]
+fn instance_gets_further_volumes_after_a_release_if_the_master_has_no_inventory() {
+    let mut harness = released_without_inventory();
+    harness.set("b", Condition::Normal).run(20);
+    for path in ["other", "data"] {
+        let changed = spec(&database(1, &format!("path = '{path}'")));
+        harness.change(Change::Apply { spec: changed.into(), volumes: Volumes::MayChange }).run(90);
+        assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "{path}");
+        harness.fail_over(1).run(10);
+    }
+    assert_eq!(harness.volumes().iter().filter(|volume| volume.starts_with("b/")).count(), 2);
 }
 
 #[test]
