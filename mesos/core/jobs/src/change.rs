@@ -8,13 +8,13 @@ use stout::Time;
 use crate::admission::Permission;
 use crate::error::Error;
 use crate::header::Goal;
-use crate::instance::Key;
 use crate::inventory::{Inventory, Scope};
 use crate::job::Job;
 use crate::rollout::Rollout;
 use crate::run::Parameters;
 use crate::scheduler::Scheduler;
 use crate::spec::Spec;
+use crate::tentative_pins::NewVolumes;
 use crate::versions::Tasks;
 use crate::volumes::Home;
 
@@ -236,8 +236,10 @@ impl Job {
         self.rivals_of(index).next().is_some() || self.duplicate_hosts(index).next().is_some()
     }
 
+    /// The hostname stays among the released ones, because another machine with stale volumes may have had it.
     fn pin_by_operator(&mut self, index: u32, agent: &str, inventory: &Inventory, serial: u64, now: Time) {
         let spec = Arc::clone(self.spec());
+        let may_have_released_volumes = self.pin(index).is_some_and(|pin| pin.new_volumes.is_some());
         let hostname = inventory.hostname(agent);
         let previous = self.pin(index).map(|pin| (&pin.agent, &pin.hostname));
         let holders =
@@ -256,10 +258,9 @@ impl Job {
             self.release_host(index, host, serial);
         }
         // The volumes must exist there, so they count as used.
-        self.pin_to(index, agent, hostname).used.extend(spec.volume_ids(index));
-        if let Some(owner) = self.instances.get_mut(&Key::permanent(index)) {
-            owner.edit().released.remove(hostname);
-        }
+        let pin = self.pin_to(index, agent, hostname);
+        pin.used.extend(spec.volume_ids(index));
+        pin.new_volumes = may_have_released_volumes.then(|| NewVolumes::selected(&spec, index));
         self.begin_rollout(self.header.goal, now);
     }
 

@@ -44,6 +44,10 @@ impl Job {
             let is_destroyed = instance.pin.as_ref().is_some_and(|pin| {
                 let role = pin.inherited.as_ref().map_or(&spec.role, |volumes| &volumes.role);
                 let mut holders = inventory.volumes_with_prefix(role, &prefix).map(|(_, agent)| agent);
+                if !instance.released.is_empty() {
+                    // Without the pin, the volumes would count as released ones if they appear under a new ID.
+                    return inventory.agent(&pin.agent).is_some() && holders.all(|agent| agent != pin.agent);
+                }
                 let is_host_known = match inventory.absent_agent(&pin.agent) {
                     Some(agent) => agent.state == State::Gone,
                     // It may have registered with a new ID.

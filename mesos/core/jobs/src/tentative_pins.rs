@@ -28,6 +28,13 @@ pub(crate) struct NewVolumes {
     creation: Option<Creation>,
 }
 
+impl NewVolumes {
+    /// The operator's choice of an agent covers only the volumes of the current definition.
+    pub(crate) fn selected(spec: &Spec, index: u32) -> Self {
+        Self { created: local_volumes(spec, index).collect(), creation: None }
+    }
+}
+
 /// A launch that was to create volumes, and whose outcome is not known.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Creation {

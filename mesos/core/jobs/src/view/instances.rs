@@ -233,6 +233,9 @@ impl Scheduler {
                     return format!("waiting for volume '{other}' in role '{}' on {hostname}", spec.role);
                 }
                 Some(Misfit::VolumeUnavailable { .. }) => format!("; it is destroyed or in use; {release}"),
+                Some(misfit @ Misfit::ReleasedVolume) => {
+                    format!("; {misfit}; 'mesos job pin {name} {index} AGENT' uses its data, and {release}")
+                }
                 Some(misfit) => format!("; {misfit}"),
                 None if is_overdue && job.released(index).is_some() => format!(
                     "; the agent is drained, unreachable or full, or has a new ID (see 'mesos agents'); select a new ID \

@@ -30,6 +30,15 @@ pub(crate) fn moved() -> Harness {
     harness
 }
 
+/// Ends an agent's tasks, and brings its volumes back under another ID.
+fn register_with_new_id(harness: &mut Harness, old: &str, new: &str) {
+    harness.set(old, Condition::Unreachable).run(1);
+    harness.cluster.destroy_tasks(old);
+    let resources = harness.cluster.agents[old].clone();
+    harness.cluster.agents.insert(new.to_owned(), resources);
+    harness.set(new, Condition::Normal).run(100);
+}
+
 #[test]
 fn instance_waits_for_its_volume_until_it_is_released() {
     let mut harness = started(&["a", "b"], 2);
@@ -225,14 +234,59 @@ fn instance_does_not_return_to_a_released_volume_whose_host_has_taken_the_name_o
         harness.cluster.lacks_inventory = lacks_inventory;
         harness.set("a", Condition::Unreachable).set("b", Condition::Unreachable).run(1);
         harness.cluster.destroy_tasks("b");
-        let released = harness.cluster.agents["a"].clone();
-        harness.cluster.agents.insert("b+".to_owned(), released);
-        harness.set("b+", Condition::Normal).run(100);
+        register_with_new_id(&mut harness, "a", "b+");
         assert_eq!(harness.tasks().len(), 0, "{lacks_inventory}");
         assert!(harness.reason().contains("'mesos job pin job 0 AGENT'"), "{}", harness.reason());
         harness.set("b", Condition::Normal).run(100);
         assert_eq!(harness.placement(), "b", "{lacks_inventory}");
     }
+}
+
+#[test]
+fn selecting_a_new_id_of_the_current_agent_does_not_undo_the_release_on_a_host_with_its_name() {
+    let mut harness = Harness::new(&["a", "a+"]);
+    harness.set("a+", Condition::Unknown).apply(&database(1, "path = 'data'")).run(15);
+    harness.set("a", Condition::Unreachable).run(2);
+    harness.change(Change::Release { instance: 0 }).set("a+", Condition::Normal).run(15);
+    register_with_new_id(&mut harness, "a+", "a++");
+    harness.change(Change::Pin { instance: 0, agent: "a++".to_owned() }).run(15);
+    assert_eq!(harness.placement(), "a a++");
+    harness.set("a++", Condition::Unreachable).run(2);
+    register_with_new_id(&mut harness, "a", "a+++");
+    assert_eq!(harness.cluster.tasks_on("a+++").len(), 0);
+}
+
+#[test]
+fn selecting_a_new_id_does_not_undo_the_release_of_a_volume_with_another_path() {
+    let with_path = |path: &str| Change::Apply {
+        spec: spec(&database(1, &format!("path = '{path}'"))).into(),
+        volumes: Volumes::MayChange,
+    };
+    let mut harness = released_without_inventory();
+    harness.change(with_path("other")).set("a", Condition::Normal).run(90);
+    register_with_new_id(&mut harness, "a", "a+");
+    harness.change(Change::Pin { instance: 0, agent: "a+".to_owned() }).run(30);
+    assert_eq!(harness.summary().healthy, 1);
+    harness.change(with_path("data")).run(90);
+    assert_eq!(harness.tasks().len(), 0);
+    assert!(harness.reason().contains("'mesos job pin job 0 AGENT' uses its data"), "{}", harness.reason());
+    harness.change(Change::Pin { instance: 0, agent: "a+".to_owned() }).run(30);
+    assert_eq!(harness.summary().healthy, 1);
+}
+
+#[test]
+fn purged_job_does_not_abandon_the_volume_that_it_got_after_a_release() {
+    let mut harness = moved();
+    harness.change(Change::Stop { purge: true }).run(10);
+    // Another machine has the name for a while.
+    harness.set("b", Condition::Unknown);
+    let empty = Harness::new(&["b"]).cluster.agents["b"].clone();
+    harness.cluster.agents.insert("b+".to_owned(), empty);
+    harness.set("b+", Condition::Normal).run(60);
+    harness.apply(&database(1, "path = 'data'")).run(60);
+    assert_eq!(harness.tasks().len(), 0);
+    harness.set("b", Condition::Normal).run(30);
+    assert_eq!(harness.placement(), "b");
 }
 
 #[test]
