@@ -14,7 +14,6 @@ use crate::rollout::Rollout;
 use crate::run::Parameters;
 use crate::scheduler::Scheduler;
 use crate::spec::Spec;
-use crate::tentative_pins::NewVolumes;
 use crate::versions::Tasks;
 use crate::volumes::Home;
 
@@ -239,7 +238,7 @@ impl Job {
     /// The hostname stays among the released ones, because another machine with stale volumes may have had it.
     fn pin_by_operator(&mut self, index: u32, agent: &str, inventory: &Inventory, serial: u64, now: Time) {
         let spec = Arc::clone(self.spec());
-        let may_have_released_volumes = self.pin(index).is_some_and(|pin| pin.new_volumes.is_some());
+        let new_volumes = self.new_volumes_after_selection(index, agent);
         let hostname = inventory.hostname(agent);
         let previous = self.pin(index).map(|pin| (&pin.agent, &pin.hostname));
         let holders =
@@ -260,7 +259,7 @@ impl Job {
         // The volumes must exist there, so they count as used.
         let pin = self.pin_to(index, agent, hostname);
         pin.used.extend(spec.volume_ids(index));
-        pin.new_volumes = may_have_released_volumes.then(|| NewVolumes::selected(&spec, index));
+        pin.new_volumes = new_volumes;
         self.begin_rollout(self.header.goal, now);
     }
 

@@ -512,11 +512,17 @@ impl Inventory {
 
     /// Returns the agents that have a volume with this prefix in any role.
     pub(crate) fn agents_with_volumes(&self, prefix: &str) -> Vec<&str> {
-        self.volumes
-            .iter()
-            .filter(|volume| volume.id.starts_with(prefix))
-            .map(|volume| volume.agent.as_str())
-            .collect()
+        let volumes = self.volume_roles().flat_map(|role| self.volumes_with_prefix(role, prefix));
+        volumes.map(|(_, agent)| agent).collect()
+    }
+
+    /// Returns the roles that have volumes, without visiting each volume.
+    fn volume_roles(&self) -> impl Iterator<Item = &str> {
+        let first_of_next_role = |volume: &&KnownVolume| {
+            let role = format!("{}\0", volume.role);
+            self.volumes.range(KnownVolume { role, id: String::new(), agent: String::new() }..).next()
+        };
+        std::iter::successors(self.volumes.first(), first_of_next_role).map(|volume| volume.role.as_str())
     }
 
     /// Returns the roles that have a volume with this prefix, if the log may have lost it.
@@ -524,11 +530,7 @@ impl Inventory {
         if !self.is_log_incomplete {
             return BTreeSet::new();
         }
-        self.volumes
-            .iter()
-            .filter(|volume| volume.id.starts_with(prefix))
-            .map(|it| it.role.as_str())
-            .collect()
+        self.volume_roles().filter(|role| self.has_volume_with_prefix(role, prefix)).collect()
     }
 
     pub(crate) fn has_volume_with_prefix(&self, role: &str, prefix: &str) -> bool {

@@ -42,8 +42,8 @@ impl Job {
         for (key, instance) in self.instances.iter_mut() {
             let prefix = format!("{}.{}.", spec.name, key.index);
             let is_destroyed = instance.pin.as_ref().is_some_and(|pin| {
-                let role = pin.inherited.as_ref().map_or(&spec.role, |volumes| &volumes.role);
-                let mut holders = inventory.volumes_with_prefix(role, &prefix).map(|(_, agent)| agent);
+                // An earlier version may have had another role.
+                let mut holders = inventory.agents_with_volumes(&prefix).into_iter();
                 if !instance.released.is_empty() {
                     // Without the pin, the volumes would count as released ones if they appear under a new ID.
                     return inventory.agent(&pin.agent).is_some() && holders.all(|agent| agent != pin.agent);

@@ -28,13 +28,6 @@ pub(crate) struct NewVolumes {
     creation: Option<Creation>,
 }
 
-impl NewVolumes {
-    /// The operator's choice of an agent covers only the volumes of the current definition.
-    pub(crate) fn selected(spec: &Spec, index: u32) -> Self {
-        Self { created: local_volumes(spec, index).collect(), creation: None }
-    }
-}
-
 /// A launch that was to create volumes, and whose outcome is not known.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Creation {
@@ -105,6 +98,23 @@ impl Job {
         let volumes: BTreeSet<_> = local_volumes(spec, index).filter(|it| !created.contains(it)).collect();
         let creation = (!volumes.is_empty()).then(|| Creation { task: task.id(), volumes });
         Some(NewVolumes { created, creation })
+    }
+
+    /// Returns what the pin must remember if the operator selects an agent. That choice covers only the volumes of the
+    /// current definition.
+    pub(crate) fn new_volumes_after_selection(&self, index: u32, agent: &str) -> Option<NewVolumes> {
+        let mut created = BTreeSet::from_iter(local_volumes(self.spec(), index));
+        match self.pin(index) {
+            Some(pin) => {
+                let earlier = pin.new_volumes.as_ref()?;
+                if pin.agent == agent {
+                    created.extend(earlier.created.iter().cloned());
+                }
+            }
+            None if self.released(index).is_none() => return None,
+            None => {}
+        }
+        Some(NewVolumes { created, creation: None })
     }
 
     /// Settles a tentative pin, if the status is that of its task and shows the outcome of the launch. The instance may

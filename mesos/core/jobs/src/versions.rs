@@ -121,10 +121,10 @@ impl Job {
     /// Turns the remains of a purged job into a new one, which finds the same volumes.
     fn revive(&mut self, spec: &Spec) {
         if spec.role != self.spec().role {
-            // The volumes of another role are out of reach.
+            // The volumes of another role are out of reach. A release must outlast that, because the role may return.
             self.instances.remove_if(|_, instance| {
                 let inherited = instance.pin.as_ref().and_then(|pin| pin.inherited.as_ref());
-                inherited.is_none_or(|volumes| volumes.role != spec.role)
+                instance.released.is_empty() && inherited.is_none_or(|volumes| volumes.role != spec.role)
             });
         }
         *self.header.edit() = Default::default();

@@ -30,6 +30,13 @@ pub(crate) fn moved() -> Harness {
     harness
 }
 
+fn with_path(path: &str) -> Change {
+    Change::Apply {
+        spec: spec(&database(1, &format!("path = '{path}'"))).into(),
+        volumes: Volumes::MayChange,
+    }
+}
+
 /// Ends an agent's tasks, and brings its volumes back under another ID.
 fn register_with_new_id(harness: &mut Harness, old: &str, new: &str) {
     harness.set(old, Condition::Unreachable).run(1);
@@ -258,10 +265,6 @@ fn selecting_a_new_id_of_the_current_agent_does_not_undo_the_release_on_a_host_w
 
 #[test]
 fn selecting_a_new_id_does_not_undo_the_release_of_a_volume_with_another_path() {
-    let with_path = |path: &str| Change::Apply {
-        spec: spec(&database(1, &format!("path = '{path}'"))).into(),
-        volumes: Volumes::MayChange,
-    };
     let mut harness = released_without_inventory();
     harness.change(with_path("other")).set("a", Condition::Normal).run(90);
     register_with_new_id(&mut harness, "a", "a+");
@@ -272,6 +275,37 @@ fn selecting_a_new_id_does_not_undo_the_release_of_a_volume_with_another_path() 
     assert!(harness.reason().contains("'mesos job pin job 0 AGENT' uses its data"), "{}", harness.reason());
     harness.change(Change::Pin { instance: 0, agent: "a+".to_owned() }).run(30);
     assert_eq!(harness.summary().healthy, 1);
+    harness.change(with_path("other")).run(90);
+    assert_eq!((harness.summary().rollout.state, harness.summary().healthy), (RolloutState::Succeeded, 1));
+}
+
+#[test]
+fn undoing_a_second_release_does_not_undo_the_first() {
+    let mut harness = released_without_inventory();
+    harness.change(with_path("other")).set("a", Condition::Normal).run(90);
+    harness.change(Change::Stop { purge: false }).run(90);
+    harness.change(Change::Release { instance: 0 }).run(2);
+    harness.change(Change::Pin { instance: 0, agent: "a".to_owned() }).run(2);
+    harness.change(with_path("other")).run(30);
+    assert_eq!(harness.summary().healthy, 1);
+    harness.change(with_path("data")).run(90);
+    assert_eq!(harness.tasks().len(), 0);
+}
+
+#[test]
+fn release_outlasts_a_purge_under_another_role() {
+    let mut harness = moved();
+    harness
+        .change(Change::Apply { spec: spec("command = 'one'").into(), volumes: Volumes::MayChange })
+        .run(30);
+    harness.change(Change::Stop { purge: true }).run(60);
+    harness.set("b", Condition::Unreachable).run(10);
+    let refusal = harness.refusal("job", &database(1, "path = 'data'"));
+    assert!(matches!(refusal, Error::VolumeChange(_)), "{refusal}");
+    harness.change(with_path("data")).run(60);
+    assert_eq!(harness.tasks().len(), 0);
+    harness.set("b", Condition::Normal).run(30);
+    assert_eq!(harness.placement(), "b");
 }
 
 #[test]
@@ -327,8 +361,7 @@ fn instance_gets_further_volumes_after_a_release_if_the_master_has_no_inventory(
     let mut harness = released_without_inventory();
     harness.set("b", Condition::Normal).run(20);
     for path in ["other", "data"] {
-        let changed = spec(&database(1, &format!("path = '{path}'")));
-        harness.change(Change::Apply { spec: changed.into(), volumes: Volumes::MayChange }).run(90);
+        harness.change(with_path(path)).run(90);
         assert_eq!(harness.summary().rollout.state, RolloutState::Succeeded, "{path}");
         harness.fail_over(1).run(10);
     }
