@@ -16,9 +16,7 @@ use crate::process::MasterProcess;
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
-    if let Some((name, _)) = request.query.iter().next() {
-        return Err(Response::bad_request(format!("unknown query parameter '{name}'")));
-    }
+    reject_query(&request)?;
     let content_type = media::acceptable(&request)?;
     if request.principal.is_none() && view.identity.flags.access.authenticate_http_readonly {
         return Err(Response::forbidden(
@@ -40,6 +38,32 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         media::respond(content_type, &directory)
     };
     gate::work(&renderer, respond).await
+}
+
+/// Responds to every caller that the scheduler API admits, because offers already tell such a caller of all other agents.
+pub(crate) async fn inactive_agents(
+    master: Pid<MasterProcess>,
+    request: Request,
+) -> Result<Response, Rejection> {
+    let view = gate::enter_by_any_method(&master, &request).await?;
+    gate::require_get(&request)?;
+    reject_query(&request)?;
+    let content_type = media::acceptable(&request)?;
+    let renderer = view.identity.renderer.clone();
+    let respond = move || {
+        let inactive = view.snapshot.agents.values().filter(|agent| !agent.is_active());
+        let mut directory = AgentDirectory::default();
+        directory.agents.extend(inactive.map(|agent| entry(&agent.id, State::Registered)));
+        media::respond(content_type, &directory)
+    };
+    gate::work(&renderer, respond).await
+}
+
+fn reject_query(request: &Request) -> Result<(), Rejection> {
+    match request.query.iter().next() {
+        Some((name, _)) => Err(Response::bad_request(format!("unknown query parameter '{name}'"))),
+        None => Ok(()),
+    }
 }
 
 fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {

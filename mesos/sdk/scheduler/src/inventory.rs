@@ -8,6 +8,7 @@ use libprocess::http::{self, ClientResponse, HeaderMap, Method, StatusCode, head
 use libprocess::{Future, Node, Upid};
 use mesos_api::ContentType;
 use mesos_api::ext::v1::AgentDirectory;
+use mesos_api::v1::AgentId;
 use mesos_api::v1::master::response::GetState;
 use mesos_coordination::{LEADER_HEADER, MasterAddress};
 use stout::error::chain;
@@ -17,6 +18,7 @@ use crate::subscription::{addresses, authorization, describe, leader, origin, re
 
 const PATH: &str = "/master/api/ext/v1/scheduler/inventory";
 const DIRECTORY_PATH: &str = "/master/api/ext/v1/scheduler/agents";
+const INACTIVE_AGENTS_PATH: &str = "/master/api/ext/v1/scheduler/inactive-agents";
 const LEADER_TIMEOUT: Duration = Duration::from_secs(5);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -71,6 +73,15 @@ pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetStat
 /// no subscription. A master before release 0.1.3 refuses it.
 pub fn directory(node: &Node, config: &Config) -> Future<Result<AgentDirectory, Error>> {
     fetch(node, config, DIRECTORY_PATH.to_owned()).then(decode)
+}
+
+/// Reads which registered agents are deactivated or disconnected. Unlike [`read`] and [`directory`], this also works
+/// with a master that hides its state. A master before release 0.1.3 refuses it.
+pub fn inactive_agents(node: &Node, config: &Config) -> Future<Result<Vec<AgentId>, Error>> {
+    fetch(node, config, INACTIVE_AGENTS_PATH.to_owned()).then(|body| {
+        let directory: AgentDirectory = decode(body)?;
+        Ok(directory.agents.into_iter().map(|agent| agent.agent_id).collect())
+    })
 }
 
 fn decode<M: mesos_api::Message>(body: Result<Bytes, Error>) -> Result<M, Error> {
