@@ -64,8 +64,13 @@ pub enum InventoryError {
     #[error("{0}")]
     Unavailable(String),
     /// The master lacks the call, or denies it.
-    #[error("{0}")]
-    Unsupported(String),
+    #[error("{cause}")]
+    Unsupported {
+        /// The master's response.
+        cause: String,
+        /// The agents that are deactivated or disconnected. It is empty if the master refuses these too.
+        inactive_agents: BTreeSet<String>,
+    },
 }
 
 /// A request that has been sent.
@@ -172,7 +177,7 @@ impl Inventory {
     pub(crate) fn is_settled_since(&self, since: Time) -> bool {
         match self.error {
             Some(InventoryError::Unavailable(_)) => true,
-            Some(InventoryError::Unsupported(_)) => self.failed_at >= since,
+            Some(InventoryError::Unsupported { .. }) => self.failed_at >= since,
             None => self.is_read_since(since),
         }
     }
@@ -228,7 +233,7 @@ impl Inventory {
     }
 
     pub(crate) fn record_error(&mut self, error: InventoryError, requested_at: Time) {
-        if matches!(error, InventoryError::Unsupported(_)) {
+        if matches!(error, InventoryError::Unsupported { .. }) {
             let series = self.refusals.take().filter(|series| requested_at <= *series.end() + PROBE_GAP_MAX);
             self.refusals = Some(series.map_or(requested_at, |series| *series.start())..=requested_at);
         }
@@ -371,12 +376,22 @@ impl Inventory {
     pub(crate) fn unavailability(&self) -> Option<&str> {
         match &self.error {
             Some(InventoryError::Unavailable(cause)) => Some(cause),
-            Some(InventoryError::Unsupported(_)) | None => None,
+            Some(InventoryError::Unsupported { .. }) | None => None,
         }
     }
 
     pub(crate) fn is_unsupported(&self) -> bool {
-        matches!(self.error, Some(InventoryError::Unsupported(_)))
+        matches!(self.error, Some(InventoryError::Unsupported { .. }))
+    }
+
+    /// Returns whether the latest request was refused, and the master has named this agent as inactive.
+    pub(crate) fn is_inactive_in_refusal(&self, id: &str) -> bool {
+        matches!(&self.error, Some(InventoryError::Unsupported { inactive_agents, .. }) if inactive_agents.contains(id))
+    }
+
+    /// Returns when the latest request was sent, if it was refused.
+    pub(crate) fn refused_at(&self) -> Option<Time> {
+        self.is_unsupported().then_some(self.failed_at)
     }
 
     /// Returns whether the agents were read recently and after `since`, or cannot be read at all.
@@ -393,6 +408,13 @@ impl Inventory {
     pub(crate) fn wake_at_expiry(&self, step: &mut Step) {
         if let Some(read_at) = self.read_at {
             step.wake_at(read_at + AGE_MAX);
+        }
+    }
+
+    /// Sets the timer after which a refusal is asked for again, because it names the inactive agents.
+    pub(crate) fn wake_at_expiry_of_refusal(&self, step: &mut Step) {
+        if let Some(refused_at) = self.refused_at() {
+            step.wake_at(refused_at + AGE_MAX);
         }
     }
 

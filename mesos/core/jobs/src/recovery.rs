@@ -119,7 +119,7 @@ impl Scheduler {
                 self.inventory.record_error(error, sent.at);
                 return self.inventory.retry_later(sent.scope, now);
             }
-            Err(error @ InventoryError::Unsupported(_)) => {
+            Err(error @ InventoryError::Unsupported { .. }) => {
                 if self.verification != Verification::Done {
                     self.step.warn(format!(
                         "cannot read the master's inventory, so tasks and volumes that the log lacks are not found: \

@@ -201,6 +201,9 @@ impl Job {
                 if misfit.needs_polling() {
                     step.wake_at(step.now + AGENT_REPORT_AGE_MAX);
                 }
+                if misfit == Misfit::Inactive {
+                    placement.inventory.wake_at_expiry_of_refusal(step);
+                }
                 self.shortage.add(&task.agent, misfit);
                 placement.inventory.wake_at_expiry(step);
             }
@@ -221,7 +224,7 @@ impl Job {
         if !may_move || !matches!(in_place, Prospect::DoesNotHelp(_) | Prospect::NeedsOffer) {
             return (in_place, task.agent.clone());
         }
-        if let Some(obstacle) = prospect_of_kill(task, placement, now) {
+        if let Some(obstacle) = prospect_of_kill(blocker, placement, now) {
             return (obstacle, task.agent.clone());
         }
         match self.claim_elsewhere(blocker, placement) {
@@ -318,8 +321,10 @@ impl Job {
         }
         let inventory = placement.inventory;
         if inventory.is_unsupported() {
-            let has_same_placement = old_spec.is_some_and(|old| has_same_attributes(old, spec));
-            return if has_same_placement { Prospect::Helps } else { Prospect::NeedsOffer };
+            if !old_spec.is_some_and(|old| has_same_attributes(old, spec)) {
+                return Prospect::NeedsOffer;
+            }
+            return prospect_under_refusal(blocker, placement, now).unwrap_or(Prospect::Helps);
         }
         let Some(agent) = inventory.agent(&task.agent).filter(|agent| agent.is_active) else {
             return Prospect::DoesNotHelp(Misfit::Inactive);
@@ -351,18 +356,29 @@ fn prospect_under_quota(blocker: &Blocker, placement: &Placement<'_>, now: Time)
 }
 
 /// Returns what keeps a task from being killed. It would leave discovery, and its successor would wait for its end.
-fn prospect_of_kill(task: &Task, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
+fn prospect_of_kill(blocker: &Blocker, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
+    let task = &blocker.task;
     let inventory = placement.inventory;
     // The task of a deactivated agent moves only at the operator's request.
     let can_kill = |agent: &KnownAgent| agent.is_active || task.is_evicted && !agent.is_disconnected;
     if inventory.is_unsupported() {
-        None
+        prospect_under_refusal(blocker, placement, now).filter(|_| !task.is_evicted)
     } else if !inventory.agent(&task.agent).is_some_and(can_kill) {
         Some(Prospect::DoesNotHelp(Misfit::Inactive))
     } else {
         let is_needed = !placement.offers.is_empty() && inventory.is_older_than(AGENT_REPORT_AGE_MAX, now);
         is_needed.then_some(Prospect::NeedsInventory)
     }
+}
+
+/// Returns what keeps a task from being stopped if the master refuses the inventory, and names only the inactive agents.
+fn prospect_under_refusal(blocker: &Blocker, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
+    let inventory = placement.inventory;
+    let refused_at = inventory.refused_at()?;
+    if refused_at < blocker.pending_since || refused_at + AGENT_REPORT_AGE_MAX <= now {
+        return Some(Prospect::NeedsInventory);
+    }
+    inventory.is_inactive_in_refusal(&blocker.task.agent).then_some(Prospect::DoesNotHelp(Misfit::Inactive))
 }
 
 fn has_same_attributes(one: &Spec, other: &Spec) -> bool {

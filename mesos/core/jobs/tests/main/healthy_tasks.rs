@@ -126,6 +126,38 @@ fn old_task_stays_on_an_agent_that_accepts_no_tasks() {
 }
 
 #[test]
+fn old_task_stays_on_an_inactive_agent_if_the_master_refuses_the_inventory() {
+    let fills_the_agent = "resources.cpus = 0.4; resources.mem = 4096; update.min_healthy = 0";
+    for condition in [Condition::Deactivated, Condition::Disconnected] {
+        for old in [DATABASE, fills_the_agent] {
+            let mut harness = Harness::new(&["a"]);
+            harness.cluster.lacks_inventory = true;
+            harness.apply(&format!("command = 'one'; {old}")).run(12);
+            let lowest = harness.set("a", condition).apply(&format!("command = 'two'; {old}")).run(50);
+            assert_eq!(lowest, 1, "{condition:?}, {old}");
+            assert!(harness.reason().contains("new tasks are not accepted on"), "{}", harness.reason());
+            harness.set("a", Condition::Normal).run(50);
+            assert_eq!(outcome(&harness), (RolloutState::Succeeded, 2, 1), "{condition:?}, {old}");
+        }
+    }
+}
+
+#[test]
+fn task_that_runs_alone_does_not_leave_an_inactive_agent_if_the_master_refuses_the_inventory() {
+    for condition in [Condition::Deactivated, Condition::Disconnected] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.cluster.lacks_inventory = true;
+        harness.apply("command = 'one'; update.stop_first = true").run(12);
+        let (before, agent) = (harness.tasks(), harness.placement());
+        let lowest =
+            harness.set(&agent, condition).apply("command = 'two'; update.stop_first = true").run(50);
+        assert_eq!((lowest, harness.tasks()), (1, before), "{condition:?}");
+        harness.set(&agent, Condition::Normal).run(50);
+        assert_eq!(outcome(&harness), (RolloutState::Succeeded, 2, 1), "{condition:?}");
+    }
+}
+
+#[test]
 fn old_task_makes_room_if_that_helps() {
     for lacks_inventory in [false, true] {
         for (old, change) in [

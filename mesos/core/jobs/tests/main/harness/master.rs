@@ -610,7 +610,11 @@ impl Model {
         let response = if self.is_down || self.fails_inventory {
             Err(InventoryError::Unavailable("no master".to_owned()))
         } else if self.lacks_inventory {
-            Err(InventoryError::Unsupported("404".to_owned()))
+            let is_inactive = |name: &&String| {
+                matches!(self.condition(name), Condition::Deactivated | Condition::Disconnected)
+            };
+            let inactive_agents = self.agents.keys().filter(is_inactive).cloned().collect();
+            Err(InventoryError::Unsupported { cause: "403".to_owned(), inactive_agents })
         } else {
             Ok(Box::new(ClusterView {
                 state: self.inventory(scope),
