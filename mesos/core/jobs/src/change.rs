@@ -238,8 +238,9 @@ impl Job {
     /// The hostname stays among the released ones, because another machine with stale volumes may have had it.
     fn pin_by_operator(&mut self, index: u32, agent: &str, inventory: &Inventory, serial: u64, now: Time) {
         let spec = Arc::clone(self.spec());
-        let new_volumes = self.new_volumes_after_selection(index, agent);
         let hostname = inventory.hostname(agent);
+        let new_volumes = self.new_volumes_after_selection(index, agent, hostname);
+        let required = self.volumes_to_select(index, agent, inventory);
         let previous = self.pin(index).map(|pin| (&pin.agent, &pin.hostname));
         let holders =
             previous.into_iter().chain(self.rivals_of(index).map(|task| (&task.agent, &task.hostname)));
@@ -258,7 +259,7 @@ impl Job {
         }
         // The volumes must exist there, so they count as used.
         let pin = self.pin_to(index, agent, hostname);
-        pin.used.extend(spec.volume_ids(index));
+        pin.used.extend(required);
         pin.new_volumes = new_volumes;
         self.begin_rollout(self.header.goal, now);
     }

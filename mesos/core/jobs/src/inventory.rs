@@ -538,6 +538,14 @@ impl Inventory {
         volumes.map(|(_, agent)| agent).collect()
     }
 
+    /// Returns the agents that have this volume, unless the master now refuses to tell.
+    pub(crate) fn agents_with_volume(&self, role: &str, id: &str) -> Vec<&str> {
+        if self.is_unsupported() {
+            return Vec::new();
+        }
+        self.volumes_with_prefix(role, id).filter(|(other, _)| *other == id).map(|(_, agent)| agent).collect()
+    }
+
     /// Returns the roles that have volumes, without visiting each volume.
     fn volume_roles(&self) -> impl Iterator<Item = &str> {
         let first_of_next_role = |volume: &&KnownVolume| {

@@ -156,9 +156,11 @@ impl Job {
                 || placement.quota_obstacle(spec, owned).is_none();
             let mut target = if may_start { self.target(key, spec, since, placement, step) } else { None };
             if let Some(Target::Required(position)) = target
-                && self.is_offered_released_volume(&placement.offers.agents[position], spec, key.index)
+                && let offered = &placement.offers.agents[position]
+                && let Err(misfit) =
+                    self.check_pinned_volumes(spec, key.index, Some(offered), placement.inventory)
             {
-                shortage.add(&placement.offers.agents[position].agent, Misfit::ReleasedVolume);
+                shortage.add(&offered.agent, misfit);
                 target = None;
             }
             if let Some(Target::AnyExcept(stale)) = &target {

@@ -48,6 +48,8 @@ pub(crate) enum Misfit {
     VolumeTooSmall(String),
     #[error("the released volume still exists")]
     ReleasedVolume,
+    #[error("volume '{0}' may be a released one")]
+    VolumeMayBeReleased(String),
 }
 
 impl Misfit {

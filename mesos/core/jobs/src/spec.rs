@@ -242,6 +242,11 @@ impl Spec {
         self.volumes.iter().filter(|volume| volume.is_local())
     }
 
+    /// Returns the IDs of an instance's local volumes.
+    pub(crate) fn local_volume_ids(&self, index: u32) -> impl Iterator<Item = String> {
+        self.local_volumes().map(move |volume| volume.persistence_id(&self.name, index))
+    }
+
     /// Returns the persistence IDs of an instance's volumes.
     pub(crate) fn volume_ids(&self, index: u32) -> Vec<String> {
         self.persistent_volumes().map(|volume| volume.persistence_id(&self.name, index)).collect()

@@ -276,12 +276,17 @@ impl Job {
         if let Err(misfit) = self.check_agent(&task.agent, blocker, placement) {
             return Prospect::DoesNotHelp(misfit);
         }
+        let position = placement.offers.position(&task.agent, &spec.role);
+        let offered = position.map(|position| &placement.offers.agents[position]);
+        if let Err(misfit) = self.check_pinned_volumes(spec, key.index, offered, placement.inventory) {
+            return Prospect::DoesNotHelp(misfit);
+        }
         let request = Request {
             used: self.pin(key.index).map(|pin| &pin.used),
             room: self.instances.get(key).and_then(|instance| instance.room.as_deref()),
             ..Request::new(spec, key.index)
         };
-        let Some(position) = placement.offers.position(&task.agent, &spec.role) else {
+        let Some(position) = position else {
             return self.prospect_without_offer(blocker, &request, placement, now);
         };
         let offered = &mut placement.offers.agents[position];

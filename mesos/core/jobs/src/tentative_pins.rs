@@ -16,7 +16,6 @@ use stout::Time;
 use crate::instance::{Key, Pin};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::offers::Offered;
 use crate::spec::Spec;
 use crate::task::TaskName;
 
@@ -71,16 +70,15 @@ impl Pin {
     pub(crate) fn is_tentative(&self) -> bool {
         self.new_volumes.as_ref().is_some_and(|new| new.creation.is_some())
     }
+
+    /// Returns whether a volume could be a released one if the agent has it.
+    pub(crate) fn distrusts(&self, role: &str, id: &str) -> bool {
+        let volume = LocalVolume { role: role.to_owned(), id: id.to_owned() };
+        self.new_volumes.as_ref().is_some_and(|new| !new.created.contains(&volume))
+    }
 }
 
 impl Job {
-    /// Returns whether an offer of the pinned agent has a volume of the definition that was not created after the release.
-    pub(crate) fn is_offered_released_volume(&self, offered: &Offered, spec: &Spec, index: u32) -> bool {
-        let Some(new) = self.pin(index).and_then(|pin| pin.new_volumes.as_ref()) else { return false };
-        local_volumes(spec, index)
-            .any(|volume| offered.available.has_volume(&volume.id) && !new.created.contains(&volume))
-    }
-
     /// Returns what the pin must remember once this task is launched.
     pub(crate) fn new_volumes_after_launch(
         &self,
@@ -102,17 +100,28 @@ impl Job {
 
     /// Returns what the pin must remember if the operator selects an agent. That choice covers only the volumes of the
     /// current definition.
-    pub(crate) fn new_volumes_after_selection(&self, index: u32, agent: &str) -> Option<NewVolumes> {
+    pub(crate) fn new_volumes_after_selection(
+        &self,
+        index: u32,
+        agent: &str,
+        hostname: &str,
+    ) -> Option<NewVolumes> {
         let mut created = BTreeSet::from_iter(local_volumes(self.spec(), index));
-        match self.pin(index) {
-            Some(pin) => {
-                let earlier = pin.new_volumes.as_ref()?;
-                if pin.agent == agent {
-                    created.extend(earlier.created.iter().cloned());
+        let pin = self.pin(index);
+        match pin.and_then(|pin| pin.new_volumes.as_ref()) {
+            Some(earlier) if pin.is_some_and(|pin| pin.agent == agent) => {
+                created.extend(earlier.created.iter().cloned());
+            }
+            Some(_) => {}
+            None => {
+                let released = self.released(index)?;
+                let is_same_machine = |pin: &Pin| {
+                    pin.agent == agent || pin.hostname == hostname && !released.contains(hostname)
+                };
+                if pin.is_some_and(is_same_machine) {
+                    return None;
                 }
             }
-            None if self.released(index).is_none() => return None,
-            None => {}
         }
         Some(NewVolumes { created, creation: None })
     }
@@ -140,6 +149,5 @@ impl Job {
 }
 
 fn local_volumes(spec: &Spec, index: u32) -> impl Iterator<Item = LocalVolume> {
-    let ids = spec.local_volumes().map(move |volume| volume.persistence_id(&spec.name, index));
-    ids.map(|id| LocalVolume { role: spec.role.clone(), id })
+    spec.local_volume_ids(index).map(|id| LocalVolume { role: spec.role.clone(), id })
 }

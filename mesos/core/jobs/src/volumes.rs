@@ -11,6 +11,7 @@ use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::offers::{Offered, Offers};
 use crate::placement::{Placement, Target};
+use crate::shortage::Misfit;
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::{Phase, Task};
@@ -111,7 +112,15 @@ impl Job {
             if pin.is_tentative() {
                 return None;
             }
-            return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);
+            let position = self.offer_of_pin(offers, spec, key.index, pin)?;
+            let lacks_volume =
+                spec.local_volume_ids(key.index).any(|id| !offers.agents[position].available.has_volume(&id));
+            // After a release, a pin outlasts a change of role. The inventory shows if another agent has the new role's data.
+            if lacks_volume && self.released(key.index).is_some() && !inventory.is_current(since, step.now) {
+                step.needs_agents = true;
+                return None;
+            }
+            return Some(Target::Required(position));
         }
         if !inventory.is_current(since, step.now) {
             step.needs_agents = true;
@@ -139,6 +148,39 @@ impl Job {
                 None
             }
         }
+    }
+
+    /// Fails if a new task could get a released volume on the pinned agent.
+    pub(crate) fn check_pinned_volumes(
+        &self,
+        spec: &Spec,
+        index: u32,
+        offered: Option<&Offered>,
+        inventory: &Inventory,
+    ) -> Result<(), Misfit> {
+        let Some(pin) = self.pin(index) else { return Ok(()) };
+        let may_exist = |id: &str| {
+            pin.is_tentative()
+                || offered.is_some_and(|offered| offered.available.has_volume(id))
+                || inventory.agents_with_volume(&spec.role, id).contains(&pin.agent.as_str())
+        };
+        let doubtful = spec.local_volume_ids(index).find(|id| pin.distrusts(&spec.role, id) && may_exist(id));
+        doubtful.map_or(Ok(()), |id| Err(Misfit::VolumeMayBeReleased(id)))
+    }
+
+    /// Returns the local volumes that the agent which the operator selects must have. One that the current version has
+    /// just added is still to be created, unless no other is known.
+    pub(crate) fn volumes_to_select(&self, index: u32, agent: &str, inventory: &Inventory) -> Vec<String> {
+        let spec = self.spec();
+        let is_released = |holder| {
+            holder != agent && self.released(index).is_some_and(|it| it.contains(inventory.hostname(holder)))
+        };
+        let has_existed = |id: &String| {
+            self.pin(index).is_some_and(|pin| pin.used.contains(id))
+                || !inventory.agents_with_volume(&spec.role, id).into_iter().all(is_released)
+        };
+        let (existing, others): (Vec<_>, Vec<_>) = spec.local_volume_ids(index).partition(has_existed);
+        if existing.is_empty() { others } else { existing }
     }
 
     /// Returns where the local volumes of an instance without a pin are.
@@ -223,8 +265,7 @@ impl Job {
 
 /// Looks up the local volumes of an instance in the inventory.
 pub(crate) fn home(inventory: &Inventory, spec: &Spec, index: u32) -> Home {
-    let wanted: Vec<_> =
-        spec.local_volumes().map(|volume| volume.persistence_id(&spec.name, index)).collect();
+    let wanted: Vec<_> = spec.local_volume_ids(index).collect();
     let prefix = format!("{}.{index}.", spec.name);
     let mut holders = BTreeSet::new();
     let mut others = BTreeSet::new();
@@ -294,5 +335,5 @@ fn offer_of_named_volume(offers: &Offers, spec: &Spec, index: u32) -> Option<usi
 }
 
 fn has_local_volume(offered: &Offered, spec: &Spec, index: u32) -> bool {
-    spec.local_volumes().any(|volume| offered.available.has_volume(&volume.persistence_id(&spec.name, index)))
+    spec.local_volume_ids(index).any(|id| offered.available.has_volume(&id))
 }

@@ -226,20 +226,24 @@ impl Scheduler {
         let waiting_for = |agent: &str, hostname: &str| {
             let release =
                 format!("'mesos job release {name} {index}' starts the instance with an empty volume");
+            let select = format!("'mesos job pin {name} {index} AGENT'");
+            let is_own = |id: &str| id.starts_with(&format!("{name}.{index}."));
             let cause = match job.shortage.on(agent) {
-                Some(Misfit::VolumeUnavailable { id: other, .. })
-                    if !other.starts_with(&format!("{name}.{index}.")) =>
-                {
-                    return format!("waiting for volume '{other}' in role '{}' on {hostname}", spec.role);
+                Some(Misfit::VolumeUnavailable { id, .. }) if is_own(id) => {
+                    return format!(
+                        "waiting for volume '{id}' on {hostname}; it is destroyed or in use; {release}"
+                    );
                 }
-                Some(Misfit::VolumeUnavailable { .. }) => format!("; it is destroyed or in use; {release}"),
-                Some(misfit @ Misfit::ReleasedVolume) => {
-                    format!("; {misfit}; 'mesos job pin {name} {index} AGENT' uses its data, and {release}")
+                Some(Misfit::VolumeUnavailable { id, .. }) => {
+                    return format!("waiting for volume '{id}' in role '{}' on {hostname}", spec.role);
+                }
+                Some(misfit @ Misfit::VolumeMayBeReleased(id)) if is_own(id) => {
+                    return format!("{misfit} on {hostname}; {select} uses its data, and {release}");
                 }
                 Some(misfit) => format!("; {misfit}"),
                 None if is_overdue && job.released(index).is_some() => format!(
                     "; the agent is drained, unreachable or full, or has a new ID (see 'mesos agents'); select a new ID \
-                     with 'mesos job pin {name} {index} AGENT'; if the agent is lost, {release}"
+                     with {select}; if the agent is lost, {release}"
                 ),
                 None if is_overdue => format!(
                     "; the agent is drained, unreachable or full (see 'mesos agents'); if it is lost, {release}"

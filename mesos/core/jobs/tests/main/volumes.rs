@@ -270,6 +270,10 @@ fn selecting_a_new_id_does_not_undo_the_release_of_a_volume_with_another_path() 
     register_with_new_id(&mut harness, "a", "a+");
     harness.change(Change::Pin { instance: 0, agent: "a+".to_owned() }).run(30);
     assert_eq!(harness.summary().healthy, 1);
+    let before = harness.tasks();
+    harness.change(with_path("data")).run(90);
+    assert_eq!(harness.tasks(), before);
+    harness.change(Change::Stop { purge: false }).run(90);
     harness.change(with_path("data")).run(90);
     assert_eq!(harness.tasks().len(), 0);
     assert!(harness.reason().contains("'mesos job pin job 0 AGENT' uses its data"), "{}", harness.reason());
@@ -288,8 +292,97 @@ fn undoing_a_second_release_does_not_undo_the_first() {
     harness.change(Change::Pin { instance: 0, agent: "a".to_owned() }).run(2);
     harness.change(with_path("other")).run(30);
     assert_eq!(harness.summary().healthy, 1);
+    let before = harness.tasks();
     harness.change(with_path("data")).run(90);
+    assert_eq!(harness.tasks(), before);
+}
+
+const TWO_VOLUMES: &str =
+    "command = 'one'; role = 'db'; volumes = [{ path = 'data', size = 10 }, { path = 'x', size = 10 }]";
+
+#[test]
+fn selected_agent_gets_a_volume_that_the_version_has_just_added() {
+    for lacks_inventory in [false, true] {
+        let mut harness = moved();
+        harness.cluster.lacks_inventory = lacks_inventory;
+        register_with_new_id(&mut harness, "b", "b+");
+        harness.apply(TWO_VOLUMES).run(10);
+        assert_eq!(harness.tasks().len(), 0);
+        harness.change(Change::Pin { instance: 0, agent: "b+".to_owned() }).run(30);
+        assert_eq!(harness.placement(), "b+", "{lacks_inventory}");
+        assert!(harness.volumes().contains("b+/job.0.x"), "{:?}", harness.volumes());
+    }
+}
+
+#[test]
+fn selected_agent_gets_an_added_volume_that_exists_only_as_a_released_one() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(TWO_VOLUMES).run(15);
+    harness.change(with_path("data")).run(30);
+    harness.set("a", Condition::Unreachable).run(2);
+    harness.change(Change::Release { instance: 0 }).run(15);
+    harness.set("a", Condition::Normal).run(2);
+    register_with_new_id(&mut harness, "b", "b+");
+    harness.apply(TWO_VOLUMES).run(10);
+    harness.change(Change::Pin { instance: 0, agent: "b+".to_owned() }).run(30);
+    assert_eq!(harness.placement(), "b+");
+}
+
+#[test]
+fn selected_agent_does_not_get_an_empty_copy_of_a_used_volume() {
+    let mut harness = moved();
+    harness.apply(TWO_VOLUMES).run(30);
+    harness.change(Change::Stop { purge: false }).run(10);
+    harness.change(Change::Pin { instance: 0, agent: "a".to_owned() });
+    harness.change(Change::Restart { pull: false }).run(30);
     assert_eq!(harness.tasks().len(), 0);
+    assert!(harness.reason().starts_with("waiting for volume 'job.0.x' on a;"), "{}", harness.reason());
+}
+
+#[test]
+fn undoing_a_release_does_not_undo_it_for_a_volume_of_another_version() {
+    for fills_the_agent in ["", "; resources.cpus = 0.4; resources.mem = 4096"] {
+        let both = format!("{TWO_VOLUMES}{fills_the_agent}");
+        let one = spec(&format!("{}{fills_the_agent}", database(1, "path = 'data'")));
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.apply(&both).run(15);
+        harness.set("a", Condition::Unreachable).run(2);
+        harness.change(Change::Release { instance: 0 }).run(15);
+        harness.set("a", Condition::Normal).run(2);
+        harness.change(Change::Apply { spec: one.into(), volumes: Volumes::MayChange }).run(30);
+        harness.change(Change::Stop { purge: false }).run(10);
+        harness.change(Change::Pin { instance: 0, agent: "a".to_owned() });
+        harness.change(Change::Restart { pull: false }).run(30);
+        assert_eq!(harness.placement(), "a");
+        let before = harness.tasks();
+        harness.apply(&both).run(60);
+        assert_eq!(harness.tasks(), before);
+        let reason = harness.reason();
+        assert!(reason.starts_with("volume 'job.0.x' may be a released one on a;"), "{reason}");
+    }
+}
+
+#[test]
+fn release_in_one_role_does_not_abandon_the_volume_of_another() {
+    let original = database(1, "path = 'data'");
+    let revive = |harness: &mut Harness, file: &str| {
+        harness.change(Change::Apply { spec: spec(file).into(), volumes: Volumes::MayChange }).run(60);
+    };
+    let mut harness = started(&["a", "b", "c"], 1);
+    harness.change(Change::Stop { purge: true }).run(10);
+    harness.set("a", Condition::Unreachable).run(2);
+    revive(&mut harness, &original.replace("'db'", "'other'"));
+    harness.set("b", Condition::Unreachable).run(2);
+    harness.change(Change::Release { instance: 0 }).run(15);
+    assert_eq!(harness.cluster.tasks_on("c").len(), 1);
+    harness.change(Change::Stop { purge: true }).run(10);
+    harness.set("a", Condition::Normal);
+    revive(&mut harness, &original);
+    assert_eq!(harness.cluster.tasks_on("c").len(), 0);
+    let reason = harness.reason();
+    assert!(reason.contains("also on a, whose data may be newer"), "{reason}");
+    harness.change(Change::Pin { instance: 0, agent: "a".to_owned() }).run(30);
+    assert_eq!((harness.cluster.tasks_on("a").len(), harness.summary().healthy), (1, 1));
 }
 
 #[test]
