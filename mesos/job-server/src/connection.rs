@@ -51,8 +51,7 @@ pub(crate) fn inventory_over_http(node: &Node, config: Config) -> InventoryReade
                 Reply::Value(state) => Ok(ClusterView { state, directory }),
                 Reply::Refusal(cause) => {
                     let inactive = reply(inventory::inactive_agents(&own_node, &config).await)?;
-                    let ids = inactive.into_value().unwrap_or_default();
-                    let inactive_agents = ids.into_iter().map(|id| id.value).collect();
+                    let inactive_agents = inactive.into_value().map(Box::new);
                     Err(InventoryError::Unsupported { cause, inactive_agents })
                 }
             }

@@ -273,7 +273,10 @@ fn update_waits_for_a_deactivated_agent_if_the_master_hides_its_state() {
     assert_eq!(inactive_agents(), Value::Null);
 
     shell.output(&format!("maintenance deactivate {agent}"));
-    assert_eq!(inactive_agents(), json!([{"agent_id": {"value": agent}, "state": "REGISTERED"}]));
+    assert_eq!(
+        inactive_agents(),
+        json!([{"agent_id": {"value": agent}, "state": "REGISTERED", "deactivated": true}])
+    );
     write_job("env.V = '2'");
     let mut apply =
         Daemon::spawn(shell.scratch, "apply", shell.command(&format!("job apply db.toml {server}")));

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use mesos_api::ext::v1::AgentDirectory;
 use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
+use mesos_api::ext::v1::{AgentDirectory, agent_directory};
 use mesos_api::v1::TimeInfo;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::master::response::{GetAgents, GetState};
@@ -32,7 +32,7 @@ const CATCH_UP_TIME: Duration = Duration::from_secs(4);
 /// The time within which a master with default flags reports a lost agent, which takes up to 90 seconds, or a restarted
 /// agent reports a lost task.
 const LOSS_DETECTION_TIME: Duration = Duration::from_secs(120);
-/// How often a master that refuses the inventory is asked again while that time must pass.
+/// How often a master that refuses the inventory is asked again while that time must pass, or an agent is inactive.
 const PROBE_INTERVAL: Duration = Duration::from_secs(5);
 /// A longer time between two refusals starts it over, because a master that is suspended counts no missed pings.
 const PROBE_GAP_MAX: Duration = Duration::from_secs(20);
@@ -58,7 +58,7 @@ pub struct ClusterView {
 }
 
 /// Why the master has not returned an inventory.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, thiserror::Error)]
 pub enum InventoryError {
     /// No leading master has responded. Another attempt may succeed.
     #[error("{0}")]
@@ -68,8 +68,8 @@ pub enum InventoryError {
     Unsupported {
         /// The master's response.
         cause: String,
-        /// The agents that are deactivated or disconnected. It is empty if the master refuses these too.
-        inactive_agents: BTreeSet<String>,
+        /// The agents that are deactivated or disconnected, unless the master refuses these too.
+        inactive_agents: Option<Box<AgentDirectory>>,
     },
 }
 
@@ -100,6 +100,19 @@ pub(crate) struct AbsentAgent {
     pub(crate) since: Option<Time>,
 }
 
+/// What a master that refuses the inventory tells about its agents.
+pub(crate) struct InactiveAgents<'a> {
+    directory: &'a AgentDirectory,
+    pub(crate) requested_at: Time,
+    pub(crate) received_at: Time,
+}
+
+impl InactiveAgents<'_> {
+    pub(crate) fn get(&self, id: &str) -> Option<&agent_directory::Agent> {
+        self.directory.agents.iter().find(|agent| agent.agent_id.value == id)
+    }
+}
+
 /// A persistent volume on an agent. The order of the fields allows a search by role and ID.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct KnownVolume {
@@ -117,6 +130,8 @@ pub(crate) struct Inventory {
     error: Option<InventoryError>,
     /// When the latest request that failed was sent.
     failed_at: Time,
+    /// When its failure arrived.
+    failure_received_at: Time,
     /// When the first and the last request of the latest series of refusals were sent.
     refusals: Option<RangeInclusive<Time>>,
     /// When the agents were requested.
@@ -232,13 +247,14 @@ impl Inventory {
         self.next_request_at = now + RETRY_DELAY;
     }
 
-    pub(crate) fn record_error(&mut self, error: InventoryError, requested_at: Time) {
+    pub(crate) fn record_error(&mut self, error: InventoryError, requested_at: Time, now: Time) {
         if matches!(error, InventoryError::Unsupported { .. }) {
             let series = self.refusals.take().filter(|series| requested_at <= *series.end() + PROBE_GAP_MAX);
             self.refusals = Some(series.map_or(requested_at, |series| *series.start())..=requested_at);
         }
         self.error = Some(error);
         self.failed_at = requested_at;
+        self.failure_received_at = now;
     }
 
     pub(crate) fn record_agents(
@@ -384,14 +400,16 @@ impl Inventory {
         matches!(self.error, Some(InventoryError::Unsupported { .. }))
     }
 
-    /// Returns whether the latest request was refused, and the master has named this agent as inactive.
-    pub(crate) fn is_inactive_in_refusal(&self, id: &str) -> bool {
-        matches!(&self.error, Some(InventoryError::Unsupported { inactive_agents, .. }) if inactive_agents.contains(id))
-    }
-
-    /// Returns when the latest request was sent, if it was refused.
-    pub(crate) fn refused_at(&self) -> Option<Time> {
-        self.is_unsupported().then_some(self.failed_at)
+    /// Returns the outcome of the latest request, if the master has refused it and has named the inactive agents instead.
+    pub(crate) fn inactive_agents(&self) -> Option<InactiveAgents<'_>> {
+        let Some(InventoryError::Unsupported { inactive_agents: Some(directory), .. }) = &self.error else {
+            return None;
+        };
+        Some(InactiveAgents {
+            directory,
+            requested_at: self.failed_at,
+            received_at: self.failure_received_at,
+        })
     }
 
     /// Returns whether the agents were read recently and after `since`, or cannot be read at all.
@@ -411,10 +429,10 @@ impl Inventory {
         }
     }
 
-    /// Sets the timer after which a refusal is asked for again, because it names the inactive agents.
-    pub(crate) fn wake_at_expiry_of_refusal(&self, step: &mut Step) {
-        if let Some(refused_at) = self.refused_at() {
-            step.wake_at(refused_at + AGE_MAX);
+    /// Sets the timer after which an agent that the master has named as inactive may have changed.
+    pub(crate) fn wake_at_expiry_of_inactive_agents(&self, step: &mut Step) {
+        if let Some(inactive) = self.inactive_agents() {
+            step.wake_at(inactive.received_at + PROBE_INTERVAL);
         }
     }
 

@@ -116,7 +116,7 @@ impl Scheduler {
                 }
             }
             Err(error @ InventoryError::Unavailable(_)) => {
-                self.inventory.record_error(error, sent.at);
+                self.inventory.record_error(error, sent.at, now);
                 return self.inventory.retry_later(sent.scope, now);
             }
             Err(error @ InventoryError::Unsupported { .. }) => {
@@ -130,7 +130,7 @@ impl Scheduler {
                     self.step
                         .warn(format!("cannot read the agents, so disconnections go unnoticed: {error}"));
                 }
-                self.inventory.record_error(error, sent.at);
+                self.inventory.record_error(error, sent.at, now);
             }
         }
         // A role at its quota is offered one agent at a time, and a revival makes the master begin again.

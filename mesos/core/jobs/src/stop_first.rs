@@ -6,13 +6,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use mesos_api::ext::v1::agent_directory;
 use stout::Time;
 
 use crate::amounts::Amounts;
 use crate::events::StopReason;
 use crate::fit::{Available, Request};
 use crate::instance::{Instance, Key};
-use crate::inventory::KnownAgent;
+use crate::inventory::{Inventory, KnownAgent};
 use crate::job::Job;
 use crate::moves::Departure;
 use crate::placement::Placement;
@@ -28,6 +29,9 @@ const SURGE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The maximum age of the report that an agent without offers accepts tasks.
 const AGENT_REPORT_AGE_MAX: Duration = Duration::from_secs(5);
+
+/// How long after its arrival a list of inactive agents justifies a stop in place. Nothing else polls that list.
+const INACTIVE_AGENTS_AGE_MAX: Duration = Duration::from_secs(1);
 
 /// Whether stopping an old task lets its successor start.
 #[derive(Debug)]
@@ -202,7 +206,7 @@ impl Job {
                     step.wake_at(step.now + AGENT_REPORT_AGE_MAX);
                 }
                 if misfit == Misfit::Inactive {
-                    placement.inventory.wake_at_expiry_of_refusal(step);
+                    placement.inventory.wake_at_expiry_of_inactive_agents(step);
                 }
                 self.shortage.add(&task.agent, misfit);
                 placement.inventory.wake_at_expiry(step);
@@ -329,7 +333,8 @@ impl Job {
             if !old_spec.is_some_and(|old| has_same_attributes(old, spec)) {
                 return Prospect::NeedsOffer;
             }
-            return prospect_under_refusal(blocker, placement, now).unwrap_or(Prospect::Helps);
+            let obstacle = prospect_under_refusal(blocker, inventory, INACTIVE_AGENTS_AGE_MAX, now, |_| true);
+            return obstacle.unwrap_or(Prospect::Helps);
         }
         let Some(agent) = inventory.agent(&task.agent).filter(|agent| agent.is_active) else {
             return Prospect::DoesNotHelp(Misfit::Inactive);
@@ -367,7 +372,8 @@ fn prospect_of_kill(blocker: &Blocker, placement: &Placement<'_>, now: Time) -> 
     // The task of a deactivated agent moves only at the operator's request.
     let can_kill = |agent: &KnownAgent| agent.is_active || task.is_evicted && !agent.is_disconnected;
     if inventory.is_unsupported() {
-        prospect_under_refusal(blocker, placement, now).filter(|_| !task.is_evicted)
+        let prevents_kill = |agent: &agent_directory::Agent| !task.is_evicted || agent.disconnected();
+        prospect_under_refusal(blocker, inventory, AGENT_REPORT_AGE_MAX, now, prevents_kill)
     } else if !inventory.agent(&task.agent).is_some_and(can_kill) {
         Some(Prospect::DoesNotHelp(Misfit::Inactive))
     } else {
@@ -377,13 +383,21 @@ fn prospect_of_kill(blocker: &Blocker, placement: &Placement<'_>, now: Time) -> 
 }
 
 /// Returns what keeps a task from being stopped if the master refuses the inventory, and names only the inactive agents.
-fn prospect_under_refusal(blocker: &Blocker, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
-    let inventory = placement.inventory;
-    let refused_at = inventory.refused_at()?;
-    if refused_at < blocker.pending_since || refused_at + AGENT_REPORT_AGE_MAX <= now {
+fn prospect_under_refusal(
+    blocker: &Blocker,
+    inventory: &Inventory,
+    age_max: Duration,
+    now: Time,
+    is_obstacle: impl Fn(&agent_directory::Agent) -> bool,
+) -> Option<Prospect> {
+    let inactive = inventory.inactive_agents()?;
+    if inactive.requested_at < blocker.pending_since || inactive.received_at + age_max <= now {
         return Some(Prospect::NeedsInventory);
     }
-    inventory.is_inactive_in_refusal(&blocker.task.agent).then_some(Prospect::DoesNotHelp(Misfit::Inactive))
+    inactive
+        .get(&blocker.task.agent)
+        .is_some_and(is_obstacle)
+        .then_some(Prospect::DoesNotHelp(Misfit::Inactive))
 }
 
 fn has_same_attributes(one: &Spec, other: &Spec) -> bool {

@@ -53,7 +53,7 @@ pub(crate) async fn inactive_agents(
     let respond = move || {
         let inactive = view.snapshot.agents.values().filter(|agent| !agent.is_active());
         let mut directory = AgentDirectory::default();
-        directory.agents.extend(inactive.map(|agent| entry(&agent.id, State::Registered)));
+        directory.agents.extend(inactive.map(|agent| activity(agent)));
         media::respond(content_type, &directory)
     };
     gate::work(&renderer, respond).await
@@ -100,8 +100,16 @@ fn entry(id: &AgentId, state: State) -> Agent {
     entry
 }
 
-fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred) -> Agent {
+/// Describes only whether a registered agent accepts tasks.
+fn activity(agent: &mesos_cluster::Agent) -> Agent {
     let mut entry = entry(&agent.id, State::Registered);
+    entry.deactivated = agent.deactivation.is_some().then_some(true);
+    entry.disconnected = (!agent.is_connected()).then_some(true);
+    entry
+}
+
+fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred) -> Agent {
+    let mut entry = activity(agent);
     entry.hostname = Some(agent.info.hostname.clone());
     if let Some(announcement) = &agent.announcement {
         entry.release.clone_from(&announcement.release);

@@ -8,7 +8,6 @@ use libprocess::http::{self, ClientResponse, HeaderMap, Method, StatusCode, head
 use libprocess::{Future, Node, Upid};
 use mesos_api::ContentType;
 use mesos_api::ext::v1::AgentDirectory;
-use mesos_api::v1::AgentId;
 use mesos_api::v1::master::response::GetState;
 use mesos_coordination::{LEADER_HEADER, MasterAddress};
 use stout::error::chain;
@@ -77,11 +76,8 @@ pub fn directory(node: &Node, config: &Config) -> Future<Result<AgentDirectory, 
 
 /// Reads which registered agents are deactivated or disconnected. Unlike [`read`] and [`directory`], this also works
 /// with a master that hides its state. A master before release 0.1.3 refuses it.
-pub fn inactive_agents(node: &Node, config: &Config) -> Future<Result<Vec<AgentId>, Error>> {
-    fetch(node, config, INACTIVE_AGENTS_PATH.to_owned()).then(|body| {
-        let directory: AgentDirectory = decode(body)?;
-        Ok(directory.agents.into_iter().map(|agent| agent.agent_id).collect())
-    })
+pub fn inactive_agents(node: &Node, config: &Config) -> Future<Result<AgentDirectory, Error>> {
+    fetch(node, config, INACTIVE_AGENTS_PATH.to_owned()).then(decode)
 }
 
 fn decode<M: mesos_api::Message>(body: Result<Bytes, Error>) -> Result<M, Error> {

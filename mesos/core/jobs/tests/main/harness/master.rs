@@ -610,10 +610,7 @@ impl Model {
         let response = if self.is_down || self.fails_inventory {
             Err(InventoryError::Unavailable("no master".to_owned()))
         } else if self.lacks_inventory {
-            let is_inactive = |name: &&String| {
-                matches!(self.condition(name), Condition::Deactivated | Condition::Disconnected)
-            };
-            let inactive_agents = self.agents.keys().filter(is_inactive).cloned().collect();
+            let inactive_agents = (!self.lacks_directory).then(|| Box::new(self.inactive_agents()));
             Err(InventoryError::Unsupported { cause: "403".to_owned(), inactive_agents })
         } else {
             Ok(Box::new(ClusterView {
@@ -622,6 +619,20 @@ impl Model {
             }))
         };
         self.events.push_back(Event::Inventory(response));
+    }
+
+    fn inactive_agents(&self) -> AgentDirectory {
+        let mut directory = AgentDirectory::default();
+        for name in self.agents.keys() {
+            let condition = self.condition(name);
+            if matches!(condition, Condition::Deactivated | Condition::Disconnected) {
+                let mut agent = agent_directory::Agent::default();
+                agent.agent_id = name.as_str().into();
+                agent.disconnected = (condition == Condition::Disconnected).then_some(true);
+                directory.agents.push(agent);
+            }
+        }
+        directory
     }
 
     fn directory(&self) -> AgentDirectory {
