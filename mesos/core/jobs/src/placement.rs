@@ -99,6 +99,9 @@ impl Job {
     /// Launches as many pending instances as possible, and records the remaining demand.
     pub(crate) fn place(&mut self, placement: &mut Placement<'_>, step: &mut Step) {
         self.demand.clear();
+        if placement.inventory.is_unsupported() {
+            self.record_ambiguous_offers(placement.offers);
+        }
         let mut pending: Vec<_> = self
             .instances
             .iter()

@@ -1,6 +1,7 @@
 //! Keeps each instance with its data: where its volumes are, and when it may get new ones.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 
 use stout::Time;
@@ -179,8 +180,14 @@ impl Job {
             self.pin(index).is_some_and(|pin| pin.used.contains(id))
                 || !inventory.agents_with_volume(&spec.role, id).into_iter().all(is_released)
         };
-        let (existing, others): (Vec<_>, Vec<_>) = spec.local_volume_ids(index).partition(has_existed);
-        if existing.is_empty() { others } else { existing }
+        let existing: Vec<_> = spec.local_volume_ids(index).filter(has_existed).collect();
+        if !existing.is_empty() {
+            return existing;
+        }
+        let stable = self.header.versions().rfind(|version| version.is_stable);
+        let was_named = |id: &String| stable.is_some_and(|it| it.spec.volume_ids(index).contains(id));
+        let (named, added): (Vec<_>, Vec<_>) = spec.local_volume_ids(index).partition(was_named);
+        if named.is_empty() { added } else { named }
     }
 
     /// Returns where the local volumes of an instance without a pin are.
@@ -215,6 +222,25 @@ impl Job {
                     owner.ambiguous_on = hostnames;
                 }
                 Home::Nowhere | Home::OtherVolumes(_) | Home::PossiblyAbsent => {}
+            }
+        }
+    }
+
+    /// Stores which pending instances without a pin are offered their volumes by several agents.
+    pub(crate) fn record_ambiguous_offers(&mut self, offers: &Offers) {
+        let spec = Arc::clone(self.spec());
+        if !spec.has_local_volumes() {
+            return;
+        }
+        let pending = self.instances.iter().filter(|(_, instance)| instance.pending_since().is_some());
+        for index in pending.map(|(key, _)| key.index).collect::<Vec<_>>() {
+            if self.instances.get(&Key::permanent(index)).is_some_and(Instance::remembers_volumes) {
+                continue;
+            }
+            let holders = offers.to_role(&spec.role).filter(|(_, it)| has_local_volume(it, &spec, index));
+            let hostnames: Vec<_> = holders.map(|(_, offered)| offered.hostname.clone()).collect();
+            if hostnames.len() > 1 {
+                self.instances.get_or_add(Key::permanent(index)).edit().ambiguous_on = hostnames;
             }
         }
     }

@@ -329,6 +329,28 @@ fn selected_agent_gets_an_added_volume_that_exists_only_as_a_released_one() {
 }
 
 #[test]
+fn undoing_a_release_creates_an_added_volume_if_the_master_has_no_inventory() {
+    let mut harness = released_without_inventory();
+    harness.apply(TWO_VOLUMES).run(10);
+    harness.set("a", Condition::Normal).run(120);
+    harness.change(Change::Pin { instance: 0, agent: "a".to_owned() }).run(30);
+    assert_eq!((harness.placement().as_str(), harness.summary().healthy), ("a", 1));
+}
+
+#[test]
+fn empty_log_does_not_choose_between_offered_volumes_if_the_master_has_no_inventory() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.cluster.agents = moved().cluster.agents;
+    harness.cluster.lacks_inventory = true;
+    harness.apply(&database(1, "path = 'data'")).run(60);
+    harness.set("b", Condition::Unreachable).fail_over(1).run(60);
+    assert_eq!(harness.tasks().len(), 0);
+    assert!(harness.reason().contains("exists on a and b; select"), "{}", harness.reason());
+    harness.set("b", Condition::Normal).change(Change::Pin { instance: 0, agent: "b".to_owned() }).run(30);
+    assert_eq!(harness.placement(), "b");
+}
+
+#[test]
 fn selected_agent_does_not_get_an_empty_copy_of_a_used_volume() {
     let mut harness = moved();
     harness.apply(TWO_VOLUMES).run(30);
