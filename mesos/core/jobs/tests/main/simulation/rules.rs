@@ -9,7 +9,7 @@ use mesos_jobs::view::{InstanceState, JobState, Status, Summary};
 use mesos_jobs::{RolloutState, RunState};
 use stout::Time;
 
-use crate::harness::{Harness, Observation};
+use crate::harness::{Condition, Harness, Observation};
 use crate::recovery::variable;
 
 /// How long after a stop that makes room the successor must be launched.
@@ -171,7 +171,11 @@ impl Rules {
             );
         }
         assert!(left >= spec.min_healthy(spec.count), "rule A: stopping {id} leaves {left} healthy");
-        self.awaited_successors.insert((job, index), harness.now());
+        // Without an inventory, a deactivated agent cannot be told from a full one.
+        let condition = harness.cluster.condition(&harness.cluster.tasks[id].info.agent_id.value);
+        if !harness.cluster.lacks_inventory || condition != Condition::Deactivated {
+            self.awaited_successors.insert((job, index), harness.now());
+        }
     }
 
     /// Rule B: an instance starts on the data that it had.
@@ -197,7 +201,7 @@ impl Rules {
         }
         let known = self.run_numbers.entry(number.to_owned()).or_insert_with(|| time.to_owned());
         assert_eq!(known, time, "recovery: run number {number} is used twice");
-        if harness.cluster.condition(&task.agent_id.value) != crate::harness::Condition::DiskFull {
+        if harness.cluster.condition(&task.agent_id.value) != Condition::DiskFull {
             assert!(self.started_times.insert(time.to_owned()), "recovery: the run of {time} starts twice");
         }
     }
