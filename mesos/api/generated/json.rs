@@ -14138,7 +14138,6 @@ impl WriteJson for crate::ext::v1::agent_directory::Agent {
         writer.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>("\"feature_source\":", self.feature_source);
         writer.optional("\"deactivated\":", &self.deactivated);
         writer.optional("\"draining\":", &self.draining);
-        writer.optional("\"disconnected\":", &self.disconnected);
         writer.close();
     }
 }
@@ -14155,7 +14154,6 @@ impl ReadJson for crate::ext::v1::agent_directory::Agent {
             "feature_source" => reader.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>(&mut self.feature_source),
             "deactivated" => reader.optional(&mut self.deactivated),
             "draining" => reader.optional(&mut self.draining),
-            "disconnected" => reader.optional(&mut self.disconnected),
             _ => reader.skip(),
         })?;
         if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }

@@ -81,7 +81,7 @@ pub struct RegistrationExtension {
     #[prost(message, optional, tag = "50001")]
     pub announcement: ::core::option::Option<AgentAnnouncement>,
 }
-/// The response of the master's `/api/ext/v1/scheduler/agents` and `/api/ext/v1/scheduler/inactive-agents`.
+/// The response of the master's `/api/ext/v1/scheduler/agents`.
 #[non_exhaustive]
 #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
@@ -136,9 +136,6 @@ pub mod agent_directory {
         /// Whether a drain kills its tasks, or has done so.
         #[prost(bool, optional, tag = "9")]
         pub draining: ::core::option::Option<bool>,
-        /// Whether the agent is registered, and the master has no connection to it.
-        #[prost(bool, optional, tag = "10")]
-        pub disconnected: ::core::option::Option<bool>,
     }
     /// Nested message and enum types in `Agent`.
     pub mod agent {

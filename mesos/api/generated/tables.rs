@@ -10453,7 +10453,6 @@ static TABLE_582: Table = Table {
     Field { number: 7, name: "feature_source", repeated: false, kind: Kind::Enum(Numbers { small: 7, any: |number| crate::ext::v1::agent_directory::agent::FeatureSource::try_from(number).is_ok() }), wire: Wire::Varint },
     Field { number: 8, name: "deactivated", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 9, name: "draining", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 10, name: "disconnected", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
 ],
 };
 impl Message for crate::ext::v1::agent_directory::Agent {

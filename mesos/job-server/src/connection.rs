@@ -43,41 +43,21 @@ pub(crate) fn inventory_over_http(node: &Node, config: Config) -> InventoryReade
             Scope::Everything => inventory::Scope::AgentsAndTasks,
         };
         let both = join(inventory::read(&node, &config, scope), inventory::directory(&node, &config));
-        let (own_node, config) = (node.clone(), config.clone());
         node.run(async move {
             let (state, directory) = both.await;
-            let directory = reply(directory)?.into_value();
-            match reply(state)? {
-                Reply::Value(state) => Ok(ClusterView { state, directory }),
-                Reply::Refusal(cause) => {
-                    let inactive = reply(inventory::inactive_agents(&own_node, &config).await)?;
-                    let inactive_agents = inactive.into_value().map(Box::new);
-                    Err(InventoryError::Unsupported { cause, inactive_agents })
-                }
-            }
+            let directory = match outcome(directory) {
+                Err(InventoryError::Unsupported(_)) => None,
+                directory => Some(directory?),
+            };
+            Ok(ClusterView { state: outcome(state)?, directory })
         })
     })
 }
 
-/// A response of the master that another attempt would not change.
-enum Reply<T> {
-    Value(T),
-    Refusal(String),
-}
-
-impl<T> Reply<T> {
-    fn into_value(self) -> Option<T> {
-        match self {
-            Self::Value(value) => Some(value),
-            Self::Refusal(_) => None,
-        }
-    }
-}
-
-fn reply<T>(response: Result<Result<T, inventory::Error>, FutureError>) -> Result<Reply<T>, InventoryError> {
+fn outcome<T>(response: Result<Result<T, inventory::Error>, FutureError>) -> Result<T, InventoryError> {
     match response {
-        Ok(Ok(value)) => Ok(Reply::Value(value)),
-        Ok(Err(inventory::Error::Refused(cause))) => Ok(Reply::Refusal(cause)),
+        Ok(Ok(value)) => Ok(value),
+        Ok(Err(inventory::Error::Refused(cause))) => Err(InventoryError::Unsupported(cause)),
         Ok(Err(error)) => Err(InventoryError::Unavailable(error.to_string())),
         Err(error) => Err(InventoryError::Unavailable(error.to_string())),
     }

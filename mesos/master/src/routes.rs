@@ -134,11 +134,6 @@ fn install_scheduler_apis(cx: &mut Context<MasterProcess>) {
     let help = "Returns the state, the release and the features of each agent, including the absent ones.";
     let route = scheduler("api/ext/v1/scheduler/agents").help(help);
     serve(cx, route, extension::directory::endpoint);
-
-    let help =
-        "Returns the IDs of the agents that are not offered because they are deactivated or disconnected.";
-    let route = scheduler("api/ext/v1/scheduler/inactive-agents").help(help);
-    serve(cx, route, extension::directory::inactive_agents);
 }
 
 fn install_cluster_state(cx: &mut Context<MasterProcess>) {

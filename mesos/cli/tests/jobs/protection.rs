@@ -1,7 +1,6 @@
 //! Commands that could stop a service or lose its data.
 
 use nix::sys::signal::Signal;
-use serde_json::{Value, json};
 
 use super::{SERVICE, running, start_job_that_cannot_restart, write};
 use crate::harness::{Cluster, Daemon, Shell, get, until};
@@ -249,43 +248,6 @@ fn drain_counts_on_a_task_only_when_its_agent_is_back_and_has_reported() {
     let reconnected_at = agents.iter().find_map(|agent| agent["reregistered_time"]["nanoseconds"].as_i64());
     let directory = get(cluster.master(), "/api/ext/v1/scheduler/agents").json();
     assert!(reconnected_at.unwrap() < directory["time"]["nanoseconds"].as_i64().unwrap());
-}
-
-#[test]
-fn update_waits_for_a_deactivated_agent_if_the_master_hides_its_state() {
-    let acls = json!({"view_tasks": [{"principals": {"type": "ANY"}, "users": {"type": "NONE"}}]});
-    let cluster = Cluster::separate(1, &[&format!("--acls={acls}")], &[]);
-    let shell = Shell::of(&cluster);
-    let port = mesos_testing::free_port();
-    let _server = super::serve(&shell, port, "");
-    let server = format!("--server 127.0.0.1:{port}");
-    let instance = || shell.json(&format!("job status db {server}"))["instances"][0].take();
-    let write_job = |version| {
-        write(&shell, "db", &[SERVICE, "role = 'db'", "volumes = [{ path = 'data', size = 8 }]", version]);
-    };
-    write_job("env.V = '1'");
-    shell.output(&format!("job apply db.toml {server}"));
-    let before = instance();
-    let agent = before["agent_id"].as_str().unwrap();
-    let inactive_agents =
-        || get(cluster.master(), "/api/ext/v1/scheduler/inactive-agents").json()["agents"].take();
-    assert_eq!(get(cluster.master(), "/api/ext/v1/scheduler/inventory").status, 403);
-    assert_eq!(inactive_agents(), Value::Null);
-
-    shell.output(&format!("maintenance deactivate {agent}"));
-    assert_eq!(
-        inactive_agents(),
-        json!([{"agent_id": {"value": agent}, "state": "REGISTERED", "deactivated": true}])
-    );
-    write_job("env.V = '2'");
-    let mut apply =
-        Daemon::spawn(shell.scratch, "apply", shell.command(&format!("job apply db.toml {server}")));
-    until("the reason", || apply.log().contains("new tasks are not accepted").then_some(()));
-    assert_eq!(running(&shell, &format!("db {server}"), "task_id"), [before["task_id"].as_str().unwrap()]);
-
-    shell.output(&format!("maintenance reactivate {agent}"));
-    assert!(apply.wait().success(), "{}", apply.log());
-    assert_ne!(instance()["task_id"], before["task_id"]);
 }
 
 #[test]

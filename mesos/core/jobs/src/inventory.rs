@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use mesos_api::ext::v1::AgentDirectory;
 use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
-use mesos_api::ext::v1::{AgentDirectory, agent_directory};
 use mesos_api::v1::TimeInfo;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::master::response::{GetAgents, GetState};
@@ -32,7 +32,7 @@ const CATCH_UP_TIME: Duration = Duration::from_secs(4);
 /// The time within which a master with default flags reports a lost agent, which takes up to 90 seconds, or a restarted
 /// agent reports a lost task.
 const LOSS_DETECTION_TIME: Duration = Duration::from_secs(120);
-/// How often a master that refuses the inventory is asked again while that time must pass, or an agent is inactive.
+/// How often a master that refuses the inventory is asked again while that time must pass.
 const PROBE_INTERVAL: Duration = Duration::from_secs(5);
 /// A longer time between two refusals starts it over, because a master that is suspended counts no missed pings.
 const PROBE_GAP_MAX: Duration = Duration::from_secs(20);
@@ -58,19 +58,14 @@ pub struct ClusterView {
 }
 
 /// Why the master has not returned an inventory.
-#[derive(Clone, Debug, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InventoryError {
     /// No leading master has responded. Another attempt may succeed.
     #[error("{0}")]
     Unavailable(String),
     /// The master lacks the call, or denies it.
-    #[error("{cause}")]
-    Unsupported {
-        /// The master's response.
-        cause: String,
-        /// The agents that are deactivated or disconnected, unless the master refuses these too.
-        inactive_agents: Option<Box<AgentDirectory>>,
-    },
+    #[error("{0}")]
+    Unsupported(String),
 }
 
 /// A request that has been sent.
@@ -100,19 +95,6 @@ pub(crate) struct AbsentAgent {
     pub(crate) since: Option<Time>,
 }
 
-/// What a master that refuses the inventory tells about its agents.
-pub(crate) struct InactiveAgents<'a> {
-    directory: &'a AgentDirectory,
-    pub(crate) requested_at: Time,
-    pub(crate) received_at: Time,
-}
-
-impl InactiveAgents<'_> {
-    pub(crate) fn get(&self, id: &str) -> Option<&agent_directory::Agent> {
-        self.directory.agents.iter().find(|agent| agent.agent_id.value == id)
-    }
-}
-
 /// A persistent volume on an agent. The order of the fields allows a search by role and ID.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct KnownVolume {
@@ -130,8 +112,6 @@ pub(crate) struct Inventory {
     error: Option<InventoryError>,
     /// When the latest request that failed was sent.
     failed_at: Time,
-    /// When its failure arrived.
-    failure_received_at: Time,
     /// When the first and the last request of the latest series of refusals were sent.
     refusals: Option<RangeInclusive<Time>>,
     /// When the agents were requested.
@@ -192,7 +172,7 @@ impl Inventory {
     pub(crate) fn is_settled_since(&self, since: Time) -> bool {
         match self.error {
             Some(InventoryError::Unavailable(_)) => true,
-            Some(InventoryError::Unsupported { .. }) => self.failed_at >= since,
+            Some(InventoryError::Unsupported(_)) => self.failed_at >= since,
             None => self.is_read_since(since),
         }
     }
@@ -247,14 +227,13 @@ impl Inventory {
         self.next_request_at = now + RETRY_DELAY;
     }
 
-    pub(crate) fn record_error(&mut self, error: InventoryError, requested_at: Time, now: Time) {
-        if matches!(error, InventoryError::Unsupported { .. }) {
+    pub(crate) fn record_error(&mut self, error: InventoryError, requested_at: Time) {
+        if matches!(error, InventoryError::Unsupported(_)) {
             let series = self.refusals.take().filter(|series| requested_at <= *series.end() + PROBE_GAP_MAX);
             self.refusals = Some(series.map_or(requested_at, |series| *series.start())..=requested_at);
         }
         self.error = Some(error);
         self.failed_at = requested_at;
-        self.failure_received_at = now;
     }
 
     pub(crate) fn record_agents(
@@ -392,24 +371,12 @@ impl Inventory {
     pub(crate) fn unavailability(&self) -> Option<&str> {
         match &self.error {
             Some(InventoryError::Unavailable(cause)) => Some(cause),
-            Some(InventoryError::Unsupported { .. }) | None => None,
+            Some(InventoryError::Unsupported(_)) | None => None,
         }
     }
 
     pub(crate) fn is_unsupported(&self) -> bool {
-        matches!(self.error, Some(InventoryError::Unsupported { .. }))
-    }
-
-    /// Returns the outcome of the latest request, if the master has refused it and has named the inactive agents instead.
-    pub(crate) fn inactive_agents(&self) -> Option<InactiveAgents<'_>> {
-        let Some(InventoryError::Unsupported { inactive_agents: Some(directory), .. }) = &self.error else {
-            return None;
-        };
-        Some(InactiveAgents {
-            directory,
-            requested_at: self.failed_at,
-            received_at: self.failure_received_at,
-        })
+        matches!(self.error, Some(InventoryError::Unsupported(_)))
     }
 
     /// Returns whether the agents were read recently and after `since`, or cannot be read at all.
@@ -426,13 +393,6 @@ impl Inventory {
     pub(crate) fn wake_at_expiry(&self, step: &mut Step) {
         if let Some(read_at) = self.read_at {
             step.wake_at(read_at + AGE_MAX);
-        }
-    }
-
-    /// Sets the timer after which an agent that the master has named as inactive may have changed.
-    pub(crate) fn wake_at_expiry_of_inactive_agents(&self, step: &mut Step) {
-        if let Some(inactive) = self.inactive_agents() {
-            step.wake_at(inactive.received_at + PROBE_INTERVAL);
         }
     }
 

@@ -116,10 +116,10 @@ impl Scheduler {
                 }
             }
             Err(error @ InventoryError::Unavailable(_)) => {
-                self.inventory.record_error(error, sent.at, now);
+                self.inventory.record_error(error, sent.at);
                 return self.inventory.retry_later(sent.scope, now);
             }
-            Err(error @ InventoryError::Unsupported { .. }) => {
+            Err(error @ InventoryError::Unsupported(_)) => {
                 if self.verification != Verification::Done {
                     self.step.warn(format!(
                         "cannot read the master's inventory, so tasks and volumes that the log lacks are not found: \
@@ -130,7 +130,7 @@ impl Scheduler {
                     self.step
                         .warn(format!("cannot read the agents, so disconnections go unnoticed: {error}"));
                 }
-                self.inventory.record_error(error, sent.at, now);
+                self.inventory.record_error(error, sent.at);
             }
         }
         // A role at its quota is offered one agent at a time, and a revival makes the master begin again.

@@ -6,14 +6,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use mesos_api::ext::v1::agent_directory;
 use stout::Time;
 
 use crate::amounts::Amounts;
 use crate::events::StopReason;
 use crate::fit::{Available, Request};
 use crate::instance::{Instance, Key};
-use crate::inventory::{Inventory, KnownAgent};
+use crate::inventory::KnownAgent;
 use crate::job::Job;
 use crate::moves::Departure;
 use crate::placement::Placement;
@@ -29,9 +28,6 @@ const SURGE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The maximum age of the report that an agent without offers accepts tasks.
 const AGENT_REPORT_AGE_MAX: Duration = Duration::from_secs(5);
-
-/// How long after its arrival a list of inactive agents justifies a stop in place. Nothing else polls that list.
-const INACTIVE_AGENTS_AGE_MAX: Duration = Duration::from_secs(1);
 
 /// Whether stopping an old task lets its successor start.
 #[derive(Debug)]
@@ -205,9 +201,6 @@ impl Job {
                 if misfit.needs_polling() {
                     step.wake_at(step.now + AGENT_REPORT_AGE_MAX);
                 }
-                if misfit == Misfit::Inactive {
-                    placement.inventory.wake_at_expiry_of_inactive_agents(step);
-                }
                 self.shortage.add(&task.agent, misfit);
                 placement.inventory.wake_at_expiry(step);
             }
@@ -228,7 +221,7 @@ impl Job {
         if !may_move || !matches!(in_place, Prospect::DoesNotHelp(_) | Prospect::NeedsOffer) {
             return (in_place, task.agent.clone());
         }
-        if let Some(obstacle) = prospect_of_kill(blocker, placement, now) {
+        if let Some(obstacle) = prospect_of_kill(task, placement, now) {
             return (obstacle, task.agent.clone());
         }
         match self.claim_elsewhere(blocker, placement) {
@@ -330,11 +323,8 @@ impl Job {
         }
         let inventory = placement.inventory;
         if inventory.is_unsupported() {
-            if !old_spec.is_some_and(|old| has_same_attributes(old, spec)) {
-                return Prospect::NeedsOffer;
-            }
-            let obstacle = prospect_under_refusal(blocker, inventory, INACTIVE_AGENTS_AGE_MAX, now, |_| true);
-            return obstacle.unwrap_or(Prospect::Helps);
+            let has_same_placement = old_spec.is_some_and(|old| has_same_attributes(old, spec));
+            return if has_same_placement { Prospect::Helps } else { Prospect::NeedsOffer };
         }
         let Some(agent) = inventory.agent(&task.agent).filter(|agent| agent.is_active) else {
             return Prospect::DoesNotHelp(Misfit::Inactive);
@@ -366,38 +356,18 @@ fn prospect_under_quota(blocker: &Blocker, placement: &Placement<'_>, now: Time)
 }
 
 /// Returns what keeps a task from being killed. It would leave discovery, and its successor would wait for its end.
-fn prospect_of_kill(blocker: &Blocker, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
-    let task = &blocker.task;
+fn prospect_of_kill(task: &Task, placement: &Placement<'_>, now: Time) -> Option<Prospect> {
     let inventory = placement.inventory;
     // The task of a deactivated agent moves only at the operator's request.
     let can_kill = |agent: &KnownAgent| agent.is_active || task.is_evicted && !agent.is_disconnected;
     if inventory.is_unsupported() {
-        let prevents_kill = |agent: &agent_directory::Agent| !task.is_evicted || agent.disconnected();
-        prospect_under_refusal(blocker, inventory, AGENT_REPORT_AGE_MAX, now, prevents_kill)
+        None
     } else if !inventory.agent(&task.agent).is_some_and(can_kill) {
         Some(Prospect::DoesNotHelp(Misfit::Inactive))
     } else {
         let is_needed = !placement.offers.is_empty() && inventory.is_older_than(AGENT_REPORT_AGE_MAX, now);
         is_needed.then_some(Prospect::NeedsInventory)
     }
-}
-
-/// Returns what keeps a task from being stopped if the master refuses the inventory, and names only the inactive agents.
-fn prospect_under_refusal(
-    blocker: &Blocker,
-    inventory: &Inventory,
-    age_max: Duration,
-    now: Time,
-    is_obstacle: impl Fn(&agent_directory::Agent) -> bool,
-) -> Option<Prospect> {
-    let inactive = inventory.inactive_agents()?;
-    if inactive.requested_at < blocker.pending_since || inactive.received_at + age_max <= now {
-        return Some(Prospect::NeedsInventory);
-    }
-    inactive
-        .get(&blocker.task.agent)
-        .is_some_and(is_obstacle)
-        .then_some(Prospect::DoesNotHelp(Misfit::Inactive))
 }
 
 fn has_same_attributes(one: &Spec, other: &Spec) -> bool {

@@ -16,7 +16,9 @@ use crate::process::MasterProcess;
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
-    reject_query(&request)?;
+    if let Some((name, _)) = request.query.iter().next() {
+        return Err(Response::bad_request(format!("unknown query parameter '{name}'")));
+    }
     let content_type = media::acceptable(&request)?;
     if request.principal.is_none() && view.identity.flags.access.authenticate_http_readonly {
         return Err(Response::forbidden(
@@ -38,32 +40,6 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         media::respond(content_type, &directory)
     };
     gate::work(&renderer, respond).await
-}
-
-/// Responds to every caller that the scheduler API admits, because offers already tell such a caller of all other agents.
-pub(crate) async fn inactive_agents(
-    master: Pid<MasterProcess>,
-    request: Request,
-) -> Result<Response, Rejection> {
-    let view = gate::enter_by_any_method(&master, &request).await?;
-    gate::require_get(&request)?;
-    reject_query(&request)?;
-    let content_type = media::acceptable(&request)?;
-    let renderer = view.identity.renderer.clone();
-    let respond = move || {
-        let inactive = view.snapshot.agents.values().filter(|agent| !agent.is_active());
-        let mut directory = AgentDirectory::default();
-        directory.agents.extend(inactive.map(|agent| activity(agent)));
-        media::respond(content_type, &directory)
-    };
-    gate::work(&renderer, respond).await
-}
-
-fn reject_query(request: &Request) -> Result<(), Rejection> {
-    match request.query.iter().next() {
-        Some((name, _)) => Err(Response::bad_request(format!("unknown query parameter '{name}'"))),
-        None => Ok(()),
-    }
 }
 
 fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {
@@ -100,16 +76,8 @@ fn entry(id: &AgentId, state: State) -> Agent {
     entry
 }
 
-/// Describes only whether a registered agent accepts tasks.
-fn activity(agent: &mesos_cluster::Agent) -> Agent {
-    let mut entry = entry(&agent.id, State::Registered);
-    entry.deactivated = agent.deactivation.is_some().then_some(true);
-    entry.disconnected = (!agent.is_connected()).then_some(true);
-    entry
-}
-
 fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred) -> Agent {
-    let mut entry = activity(agent);
+    let mut entry = entry(&agent.id, State::Registered);
     entry.hostname = Some(agent.info.hostname.clone());
     if let Some(announcement) = &agent.announcement {
         entry.release.clone_from(&announcement.release);

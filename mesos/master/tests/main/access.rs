@@ -62,22 +62,6 @@ async fn protected_realms_require_authentication() {
 }
 
 #[tokio::test]
-async fn inactive_agents_are_as_public_as_the_scheduler_api() {
-    let path = "/api/ext/v1/scheduler/inactive-agents";
-    for (authenticates_frameworks, status) in [(false, 200), (true, 401)] {
-        let fixture = with_credentials(|flags| {
-            flags.access.authenticate_http_readonly = true;
-            flags.authenticate_http_frameworks = authenticates_frameworks;
-        })
-        .await;
-        fixture.recovered().await;
-        assert_eq!(get(&fixture, path, None).await.status, status);
-        assert_eq!(get(&fixture, path, Some(ANN)).await.status, 200);
-        assert_eq!(get(&fixture, &format!("{path}?name=a"), Some(ANN)).await.status, 400);
-    }
-}
-
-#[tokio::test]
 async fn acls_restrict_visibility_and_actions() {
     let only = |name: &str| json!({"values": [name]});
     let (any, none) = (json!({"type": "ANY"}), json!({"type": "NONE"}));

@@ -17,7 +17,6 @@ use crate::subscription::{addresses, authorization, describe, leader, origin, re
 
 const PATH: &str = "/master/api/ext/v1/scheduler/inventory";
 const DIRECTORY_PATH: &str = "/master/api/ext/v1/scheduler/agents";
-const INACTIVE_AGENTS_PATH: &str = "/master/api/ext/v1/scheduler/inactive-agents";
 const LEADER_TIMEOUT: Duration = Duration::from_secs(5);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -72,12 +71,6 @@ pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetStat
 /// no subscription. A master before release 0.1.3 refuses it.
 pub fn directory(node: &Node, config: &Config) -> Future<Result<AgentDirectory, Error>> {
     fetch(node, config, DIRECTORY_PATH.to_owned()).then(decode)
-}
-
-/// Reads which registered agents are deactivated or disconnected. Unlike [`read`] and [`directory`], this also works
-/// with a master that hides its state. A master before release 0.1.3 refuses it.
-pub fn inactive_agents(node: &Node, config: &Config) -> Future<Result<AgentDirectory, Error>> {
-    fetch(node, config, INACTIVE_AGENTS_PATH.to_owned()).then(decode)
 }
 
 fn decode<M: mesos_api::Message>(body: Result<Bytes, Error>) -> Result<M, Error> {

@@ -2,13 +2,12 @@
 
 use mesos_api::v1::TaskState;
 use mesos_jobs::view::{InstanceState, JobState};
-use mesos_jobs::{Change, RolloutState, Scope};
+use mesos_jobs::{Change, RolloutState};
 
 use crate::harness::{Condition, Harness};
 use crate::services::{outcome, running};
 
 const DATABASE: &str = "role = 'db'; volumes = [{ path = 'data', size = 10 }]";
-const FILLS_THE_AGENT: &str = "resources.cpus = 0.4; resources.mem = 4096; update.min_healthy = 0";
 
 #[test]
 fn tasks_survive_a_partition_and_the_loss_of_the_registry() {
@@ -124,80 +123,6 @@ fn old_task_stays_on_an_agent_that_accepts_no_tasks() {
     assert!(harness.reason().starts_with("new tasks are not accepted on a"), "{}", harness.reason());
     harness.set("a", Condition::Normal).run(20);
     assert_eq!(outcome(&harness), (RolloutState::Succeeded, 2, 1));
-}
-
-#[test]
-fn old_task_stays_on_an_inactive_agent_if_the_master_refuses_the_inventory() {
-    for condition in [Condition::Deactivated, Condition::Disconnected] {
-        for old in [DATABASE, FILLS_THE_AGENT] {
-            let mut harness = Harness::new(&["a"]);
-            harness.cluster.lacks_inventory = true;
-            harness.apply(&format!("command = 'one'; {old}")).run(12);
-            let lowest = harness.set("a", condition).apply(&format!("command = 'two'; {old}")).run(50);
-            assert_eq!(lowest, 1, "{condition:?}, {old}");
-            assert!(harness.reason().contains("new tasks are not accepted on"), "{}", harness.reason());
-            harness.set("a", Condition::Normal).run(50);
-            assert_eq!(outcome(&harness), (RolloutState::Succeeded, 2, 1), "{condition:?}, {old}");
-        }
-    }
-}
-
-#[test]
-fn task_that_runs_alone_does_not_leave_an_inactive_agent_if_the_master_refuses_the_inventory() {
-    for condition in [Condition::Deactivated, Condition::Disconnected] {
-        let mut harness = Harness::new(&["a", "b"]);
-        harness.cluster.lacks_inventory = true;
-        harness.apply("command = 'one'; update.stop_first = true").run(12);
-        let (before, agent) = (harness.tasks(), harness.placement());
-        let lowest =
-            harness.set(&agent, condition).apply("command = 'two'; update.stop_first = true").run(50);
-        assert_eq!((lowest, harness.tasks()), (1, before), "{condition:?}");
-        harness.set(&agent, Condition::Normal).run(50);
-        assert_eq!(outcome(&harness), (RolloutState::Succeeded, 2, 1), "{condition:?}");
-    }
-}
-
-#[test]
-fn stop_does_not_rely_on_inactive_agents_that_were_read_for_another_job() {
-    let mut harness = Harness::new(&["a", "b"]);
-    harness.cluster.lacks_inventory = true;
-    harness.apply(&format!("command = 'one'; {FILLS_THE_AGENT}")).run(12);
-    harness.apply_named("other", &format!("command = 'one'; {DATABASE}")).run(12);
-    let before = harness.cluster.tasks_on("a");
-    harness.apply(&format!("command = 'two'; {FILLS_THE_AGENT}")).run(1);
-    harness.apply_named("other", &format!("command = 'two'; {DATABASE}")).run(2);
-    harness.set("a", Condition::Deactivated).run(30);
-    assert_eq!(harness.cluster.tasks_on("a"), before);
-}
-
-#[test]
-fn migrating_task_stays_on_a_disconnected_agent_if_the_master_refuses_the_inventory() {
-    let mut harness = Harness::new(&["a", "b"]);
-    harness.cluster.lacks_inventory = true;
-    harness.set("b", Condition::Unknown).apply("command = 'one'; update.stop_first = true").run(12);
-    harness.set("a", Condition::Deactivated).change(Change::Migrate { agents: vec!["a".to_owned()] }).run(10);
-    let lowest =
-        harness.set("a", Condition::Disconnected).run(7).min(harness.set("b", Condition::Normal).run(30));
-    assert_eq!(lowest, 1);
-    harness.set("a", Condition::Deactivated).run(30);
-    assert_eq!(harness.placement(), "b");
-}
-
-#[test]
-fn old_task_makes_room_if_a_slow_master_refuses_the_inventory() {
-    for lacks_directory in [false, true] {
-        let mut harness = Harness::new(&["a"]);
-        harness.cluster.lacks_inventory = true;
-        harness.cluster.lacks_directory = lacks_directory;
-        harness.apply(&format!("command = 'one'; {FILLS_THE_AGENT}")).run(12);
-        harness.cluster.ignores_inventory = true;
-        harness.apply(&format!("command = 'two'; {FILLS_THE_AGENT}")).run(20);
-        harness.cluster.ignores_inventory = false;
-        harness.cluster.send_inventory(Scope::Agents);
-        harness.cluster.ignores_inventory = true;
-        harness.run(30);
-        assert_eq!(harness.commands(), "two", "{lacks_directory}");
-    }
 }
 
 #[test]

@@ -610,8 +610,7 @@ impl Model {
         let response = if self.is_down || self.fails_inventory {
             Err(InventoryError::Unavailable("no master".to_owned()))
         } else if self.lacks_inventory {
-            let inactive_agents = (!self.lacks_directory).then(|| Box::new(self.inactive_agents()));
-            Err(InventoryError::Unsupported { cause: "403".to_owned(), inactive_agents })
+            Err(InventoryError::Unsupported("404".to_owned()))
         } else {
             Ok(Box::new(ClusterView {
                 state: self.inventory(scope),
@@ -619,20 +618,6 @@ impl Model {
             }))
         };
         self.events.push_back(Event::Inventory(response));
-    }
-
-    fn inactive_agents(&self) -> AgentDirectory {
-        let mut directory = AgentDirectory::default();
-        for name in self.agents.keys() {
-            let condition = self.condition(name);
-            if matches!(condition, Condition::Deactivated | Condition::Disconnected) {
-                let mut agent = agent_directory::Agent::default();
-                agent.agent_id = name.as_str().into();
-                agent.disconnected = (condition == Condition::Disconnected).then_some(true);
-                directory.agents.push(agent);
-            }
-        }
-        directory
     }
 
     fn directory(&self) -> AgentDirectory {
