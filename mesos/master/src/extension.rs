@@ -7,6 +7,7 @@ mod history;
 pub(crate) mod inventory;
 mod offers;
 mod quota_usage;
+mod scheduler_access;
 pub(crate) mod secrets;
 pub(crate) mod storage;
 mod tasks;

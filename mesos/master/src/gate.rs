@@ -108,7 +108,15 @@ pub(crate) async fn approvers(
     request: &Request,
     actions: &'static [Action],
 ) -> Result<Approvers, Rejection> {
-    let subject = subject(request);
+    approvers_of(master, subject(request), actions).await
+}
+
+/// Returns a subject's approvers for `actions`.
+pub(crate) async fn approvers_of(
+    master: &Pid<MasterProcess>,
+    subject: Subject,
+    actions: &'static [Action],
+) -> Result<Approvers, Rejection> {
     let asked =
         ask(master, move |master, _cx| Approvers::ask(&*master.authorizer, &subject, actions)).await?;
     asked

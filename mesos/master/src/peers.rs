@@ -36,11 +36,12 @@ pub(crate) enum Peer {
     },
 }
 
-/// The connections, indexed by ID and by PID.
+/// The connections, indexed by ID, by PID and by stream ID.
 #[derive(Debug)]
 pub(crate) struct Peers {
     by_id: BTreeMap<ConnectionId, Peer>,
     by_pid: HashMap<Upid, ConnectionId>,
+    by_stream_id: HashMap<String, ConnectionId>,
     next: u64,
     /// The connections that the model released in this step. One that it reuses in the same step keeps its
     /// ID.
@@ -52,6 +53,7 @@ impl Peers {
         Self {
             by_id: BTreeMap::new(),
             by_pid: HashMap::new(),
+            by_stream_id: HashMap::new(),
             next: UNKNOWN_CONNECTION.0 + 1,
             released: Vec::new(),
         }
@@ -60,6 +62,7 @@ impl Peers {
     /// Adds an event stream and returns its ID.
     pub(crate) fn add_stream(&mut self, subscription: Subscription) -> ConnectionId {
         let id = self.number();
+        self.by_stream_id.insert(subscription.stream_id.clone(), id);
         self.by_id.insert(id, Peer::Stream(subscription));
         id
     }
@@ -139,9 +142,11 @@ impl Peers {
             if matches!(self.by_id.get(&id), Some(Peer::Process { watched, .. }) if !watched.is_empty()) {
                 continue;
             }
-            if let Some(Peer::Process { pid, .. }) = self.by_id.remove(&id) {
-                self.by_pid.remove(&pid);
-            }
+            match self.by_id.remove(&id) {
+                Some(Peer::Process { pid, .. }) => self.by_pid.remove(&pid),
+                Some(Peer::Stream(subscription)) => self.by_stream_id.remove(&subscription.stream_id),
+                None => None,
+            };
         }
     }
 
@@ -166,6 +171,11 @@ impl Peers {
             Peer::Stream(subscription) => Some(subscription),
             Peer::Process { .. } => None,
         }
+    }
+
+    /// Returns the connection of the HTTP subscription with this stream ID.
+    pub(crate) fn find_stream(&self, stream_id: &str) -> Option<ConnectionId> {
+        self.by_stream_id.get(stream_id).copied()
     }
 
     fn insert_process(&mut self, id: ConnectionId, pid: Upid) {

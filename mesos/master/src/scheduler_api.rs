@@ -25,7 +25,7 @@ use crate::peers::Subscription;
 use crate::process::MasterProcess;
 
 /// The header that ties the calls of a scheduler to its event stream.
-const STREAM_ID: &str = "Mesos-Stream-Id";
+pub(crate) const STREAM_ID: &str = "Mesos-Stream-Id";
 
 /// Handles a scheduler call. The first check that fails determines the error response.
 pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {

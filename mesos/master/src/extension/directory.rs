@@ -9,6 +9,7 @@ use mesos_api::v1::{AgentId, TimeInfo};
 use mesos_cluster::Snapshot;
 use mesos_daemon::media;
 
+use super::scheduler_access::{Caller, authentication_guard};
 use crate::feature_inference::Inferred;
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
@@ -20,21 +21,17 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         return Err(Response::bad_request(format!("unknown query parameter '{name}'")));
     }
     let content_type = media::acceptable(&request)?;
-    if request.principal.is_none() && view.identity.flags.access.authenticate_http_readonly {
-        return Err(Response::forbidden(
-            "with --authenticate_http_readonly, this list also requires --authenticate_http_frameworks",
-        ));
-    }
+    let caller = Caller::identify(&master, &request, authentication_guard(&view.identity.flags)).await?;
     let inferred = gate::ask(&master, MasterProcess::infer_features).await?;
     let (now, is_drain_locked) =
         gate::ask(&master, |master, cx| (cx.now(), master.drain_lock.is_held(cx.now()))).await?;
     let renderer = view.identity.renderer.clone();
-    let principal = request.principal.and_then(|principal| principal.value.clone());
     let job_servers = crate::endpoints::job_server_principals(&view.identity).unwrap_or_default();
-    let is_job_server = principal.as_ref().is_some_and(|principal| job_servers.contains(principal));
+    let is_job_server =
+        matches!(&caller, Caller::Authenticated(principal) if job_servers.contains(principal));
     let respond = move || {
         let mut directory = directory(&view.snapshot, &inferred);
-        directory.quota_usage = super::quota_usage::of(&view.snapshot, principal.as_deref(), is_job_server);
+        directory.quota_usage = super::quota_usage::of(&view.snapshot, &caller, is_job_server);
         directory.drain_locked = is_drain_locked.then_some(true);
         directory.time = Some(TimeInfo { nanoseconds: now.as_nanos() });
         media::respond(content_type, &directory)

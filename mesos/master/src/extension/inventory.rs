@@ -2,15 +2,17 @@
 
 use libprocess::Pid;
 use libprocess::http::{Request, Response};
-use mesos_access::{Action, Object};
+use mesos_access::{Action, Object, Subject};
 use mesos_cluster::{Framework, TaskDetail};
 use mesos_daemon::media;
 
+use super::scheduler_access::{Caller, authentication_guard};
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
+use crate::view::View;
 
-/// Returns the agents, and the caller's frameworks with the given name. An anonymous caller gets no more than from
-/// `/state`.
+/// Returns the agents, and the caller's frameworks with the given name. An anonymous caller without a subscription
+/// gets no more than from `/state`.
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
@@ -27,30 +29,44 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         }
     };
     let content_type = media::acceptable(&request)?;
-    let principal = request.principal.as_ref().and_then(|principal| principal.value.clone());
-    if principal.is_none() && view.identity.flags.access.authenticate_http_readonly {
-        return Err(Response::forbidden(
-            "with --authenticate_http_readonly, the inventory also requires --authenticate_http_frameworks",
-        ));
-    }
-    let approvers = gate::approvers(&master, &request, &[Action::RegisterFramework]).await?;
-    let visibility = gate::visibility(&master, &request).await?;
-    if principal.is_none() && !visibility.is_everything() {
-        return Err(Response::forbidden(
-            "with ACLs that hide state, the inventory requires --authenticate_http_frameworks",
-        ));
-    }
+    let caller = Caller::identify(&master, &request, guard(&master, &view, &request).await?).await?;
+    let subject = match &caller {
+        Caller::Subscriber(framework) => Subject::of_framework(framework),
+        Caller::Authenticated(_) | Caller::Anyone => gate::subject(&request),
+    };
+    let approvers = gate::approvers_of(&master, subject, &[Action::RegisterFramework]).await?;
     let name = request.query.get("name").map(str::to_owned);
     let renderer = view.identity.renderer.clone();
     let render = move || {
         let is_selected = |framework: &Framework| {
-            let is_own = principal.is_none() || framework.info.principal == principal;
-            is_own && name.as_ref() == Some(&framework.info.name)
+            name.as_ref() == Some(&framework.info.name) && may_see(&caller, framework)
         };
         let has_role = |role: &str| {
-            principal.is_none() || approvers.allow(Action::RegisterFramework, || Object::of_value(role))
+            matches!(caller, Caller::Anyone)
+                || approvers.allow(Action::RegisterFramework, || Object::of_value(role))
         };
         media::respond(content_type, &view.snapshot.inventory(&is_selected, &has_role, detail))
     };
     gate::work(&renderer, render).await
+}
+
+/// Returns the setting that hides some state from the sender of an anonymous request.
+async fn guard(
+    master: &Pid<MasterProcess>,
+    view: &View,
+    request: &Request,
+) -> Result<Option<&'static str>, Rejection> {
+    if let Some(flag) = authentication_guard(&view.identity.flags) {
+        return Ok(Some(flag));
+    }
+    let visibility = gate::visibility(master, request).await?;
+    Ok((!visibility.is_everything()).then_some("ACLs that hide state"))
+}
+
+/// A subscriber has not proved its principal, so beside its own framework it sees only an abandoned one with the same
+/// name and principal, which the master would let it take over.
+fn may_see(caller: &Caller, framework: &Framework) -> bool {
+    let is_predecessor = matches!(caller, Caller::Subscriber(own)
+        if !framework.is_connected() && framework.info.name == own.name && framework.info.principal == own.principal);
+    is_predecessor || caller.owns(&framework.info)
 }

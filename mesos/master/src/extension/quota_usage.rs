@@ -7,6 +7,8 @@ use mesos_cluster::Snapshot;
 use mesos_resources::roles::is_strict_subrole;
 use mesos_resources::{Quantities, Resource};
 
+use super::scheduler_access::Caller;
+
 /// Amounts by resource name, which can be negative.
 type Balance = BTreeMap<String, f64>;
 
@@ -100,9 +102,8 @@ fn of_role(role: &str, remainders: &[Remainder<'_>]) -> quota_usage::Role {
     entry
 }
 
-/// Describes the roles of a principal's frameworks, or of all frameworks if there is no authentication. A job server
-/// also gets the roles for which it has no job yet.
-pub(super) fn of(snapshot: &Snapshot, principal: Option<&str>, is_job_server: bool) -> Option<QuotaUsage> {
+/// Describes the roles of the caller's frameworks. A job server also gets the roles for which it has no job yet.
+pub(super) fn of(snapshot: &Snapshot, caller: &Caller, is_job_server: bool) -> Option<QuotaUsage> {
     if snapshot.quotas.is_empty() {
         return None;
     }
@@ -113,7 +114,7 @@ pub(super) fn of(snapshot: &Snapshot, principal: Option<&str>, is_job_server: bo
         *required.entry(name.clone()).or_default() += left.max(0.0);
     }
     let frameworks = snapshot.frameworks.values().map(|framework| &framework.info);
-    let own = frameworks.filter(|info| principal.is_none() || info.principal.as_deref() == principal);
+    let own = frameworks.filter(|info| caller.owns(info));
     let with_quota = snapshot.quotas.keys().filter(|_| is_job_server);
     let roles: BTreeSet<_> = own.flat_map(|info| &info.roles).chain(with_quota).collect();
     let unused = charges.unused.iter().map(|(name, amount)| (name.as_str().to_owned(), amount.as_f64()));

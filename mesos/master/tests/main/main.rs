@@ -8,6 +8,7 @@ mod endpoints;
 mod events;
 mod fixture;
 mod forms;
+mod inventory;
 mod mesos_agents;
 mod metrics;
 mod operators;
