@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use libprocess::Future;
+use libprocess::{Future, Promise};
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{
@@ -22,6 +22,7 @@ pub struct Driver {
 pub(crate) enum Request {
     Call(Box<Call>),
     Stop { teardown: bool },
+    StreamId(Promise<String>),
 }
 
 impl Driver {
@@ -134,6 +135,13 @@ impl Driver {
     /// subscriptions. Requires a master that supports the API of Mesos 1.9.
     pub fn update_framework(&self, update: call::UpdateFramework) {
         self.call(Call::update_framework(update));
+    }
+
+    /// Returns the stream ID of the current subscription, if there is one.
+    pub(crate) async fn stream_id(&self) -> Option<String> {
+        let (promise, stream_id) = Promise::pair();
+        (self.send)(Request::StreamId(promise));
+        stream_id.await.ok()
     }
 }
 

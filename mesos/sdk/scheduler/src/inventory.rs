@@ -9,14 +9,16 @@ use libprocess::{Future, Node, Upid};
 use mesos_api::ContentType;
 use mesos_api::ext::v1::AgentDirectory;
 use mesos_api::v1::master::response::GetState;
+use mesos_api_client::STREAM_ID;
 use mesos_coordination::{LEADER_HEADER, MasterAddress};
 use stout::error::chain;
 
-use crate::Config;
 use crate::subscription::{addresses, authorization, describe, leader, origin, resolved};
+use crate::{Config, Driver};
 
 const PATH: &str = "/master/api/ext/v1/scheduler/inventory";
 const DIRECTORY_PATH: &str = "/master/api/ext/v1/scheduler/agents";
+const SUBSCRIPTION_REQUIRED: &str = "mesos-subscription-required";
 const LEADER_TIMEOUT: Duration = Duration::from_secs(5);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -43,41 +45,85 @@ pub enum Error {
     Unavailable(String),
     /// The master denies the request or, like Apache Mesos, does not support it.
     Refused(String),
+    /// The master hides its state from anonymous callers without a current subscription. Only a [`Reader`] reports this.
+    NeedsSubscription(String),
 }
 
 impl std::fmt::Display for Error {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let (Self::Unavailable(text) | Self::Refused(text)) = self;
+        let (Self::Unavailable(text) | Self::Refused(text) | Self::NeedsSubscription(text)) = self;
         f.write_str(text)
     }
 }
 
 impl std::error::Error for Error {}
 
+impl Error {
+    /// Returns the error for a caller that will not subscribe.
+    fn without_subscription(self) -> Self {
+        match self {
+            Self::NeedsSubscription(text) => Self::Refused(text),
+            other => other,
+        }
+    }
+}
+
 /// Reads the inventory from the leading master, with the address and credential in `config`. This needs no
 /// subscription.
 pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetState, Error>> {
-    let mut query = url::form_urlencoded::Serializer::new(String::new());
-    if scope != Scope::Agents {
-        query.append_pair("name", &config.framework.name);
-    }
-    if scope == Scope::AgentsAndTaskIds {
-        query.append_pair("tasks", "ids");
-    }
-    fetch(node, config, format!("{PATH}?{}", query.finish())).then(decode)
+    Reader::new(node, config).read(scope).then(|outcome| outcome.map_err(Error::without_subscription))
 }
 
 /// Reads the state, the release and the features of each agent, including the absent ones. Like [`read`], this needs
 /// no subscription. A master before release 0.1.3 refuses it.
 pub fn directory(node: &Node, config: &Config) -> Future<Result<AgentDirectory, Error>> {
-    fetch(node, config, DIRECTORY_PATH.to_owned()).then(decode)
+    Reader::new(node, config).directory().then(|outcome| outcome.map_err(Error::without_subscription))
+}
+
+/// Like [`read`] and [`directory`], for a scheduler that can subscribe if the master hides its state.
+#[derive(Debug)]
+pub struct Reader<'a> {
+    node: &'a Node,
+    config: &'a Config,
+    driver: Option<Driver>,
+}
+
+impl<'a> Reader<'a> {
+    /// Creates a reader with the address and credential in `config`.
+    pub fn new(node: &'a Node, config: &'a Config) -> Self {
+        Self { node, config, driver: None }
+    }
+
+    /// Sends the stream ID of this driver's subscription with each request, while there is one.
+    #[must_use]
+    pub fn with_subscription(self, driver: Driver) -> Self {
+        Self { driver: Some(driver), ..self }
+    }
+
+    /// Reads the inventory from the leading master.
+    pub fn read(&self, scope: Scope) -> Future<Result<GetState, Error>> {
+        let mut query = url::form_urlencoded::Serializer::new(String::new());
+        if scope != Scope::Agents {
+            query.append_pair("name", &self.config.framework.name);
+        }
+        if scope == Scope::AgentsAndTaskIds {
+            query.append_pair("tasks", "ids");
+        }
+        fetch(self, format!("{PATH}?{}", query.finish())).then(decode)
+    }
+
+    /// Reads the directory of agents from the leading master.
+    pub fn directory(&self) -> Future<Result<AgentDirectory, Error>> {
+        fetch(self, DIRECTORY_PATH.to_owned()).then(decode)
+    }
 }
 
 fn decode<M: mesos_api::Message>(body: Result<Bytes, Error>) -> Result<M, Error> {
     ContentType::Protobuf.decode(&body?).map_err(|error| Error::Refused(chain(&error)))
 }
 
-fn fetch(node: &Node, config: &Config, target: String) -> Future<Result<Bytes, Error>> {
+fn fetch(reader: &Reader<'_>, target: String) -> Future<Result<Bytes, Error>> {
+    let Reader { node, config, driver } = reader;
     let trusted_servers = node.access_policy().and_then(|policy| policy.trusted_servers());
     let mut headers = HeaderMap::new();
     headers.insert(header::ACCEPT, header::HeaderValue::from_static(ContentType::Protobuf.name()));
@@ -85,20 +131,27 @@ fn fetch(node: &Node, config: &Config, target: String) -> Future<Result<Bytes, E
         Ok(value) => headers.extend(value.map(|value| (header::AUTHORIZATION, value))),
         Err(problem) => return Future::ready(Err(Error::Unavailable(problem))),
     }
-    let reader = Reader {
+    let mut request = Request {
         client: http::Client::builder().tls_from_environment().trust_servers(trusted_servers).build(),
         uses_address: trusted_servers.is_some(),
         headers,
         target,
     };
-    let own = node.clone();
+    let own = Node::clone(node);
     let master = config.master.clone();
+    let driver = driver.clone();
     node.run(async move {
+        if let Some(driver) = driver
+            && let Some(stream_id) = driver.stream_id().await
+            && let Ok(value) = header::HeaderValue::from_str(&stream_id)
+        {
+            request.headers.insert(STREAM_ID, value);
+        }
         let mut outcome = Err(Error::Unavailable("no master is configured".to_owned()));
         for master in addresses(&locate(&own, &master).await?) {
             let timed_out = Error::Unavailable(format!("{} has not responded", origin(&master)));
             outcome =
-                tokio::time::timeout(RESPONSE_TIMEOUT, reader.read(master)).await.unwrap_or(Err(timed_out));
+                tokio::time::timeout(RESPONSE_TIMEOUT, request.send(master)).await.unwrap_or(Err(timed_out));
             if !matches!(outcome, Err(Error::Unavailable(_))) {
                 break;
             }
@@ -126,7 +179,7 @@ fn is_refusal(status: StatusCode) -> bool {
     status.is_client_error() && !matches!(status, StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS)
 }
 
-struct Reader {
+struct Request {
     client: http::Client,
     /// Whether masters are identified by their IP addresses.
     uses_address: bool,
@@ -134,8 +187,8 @@ struct Reader {
     target: String,
 }
 
-impl Reader {
-    async fn read(&self, master: String) -> Result<Bytes, Error> {
+impl Request {
+    async fn send(&self, master: String) -> Result<Bytes, Error> {
         let response = self.get_from_leader(master).await?;
         let status = response.status;
         if status == StatusCode::OK {
@@ -144,9 +197,13 @@ impl Reader {
                 .await
                 .map_err(|error| Error::Unavailable(describe(&error)));
         }
+        let needs_subscription = response.header(SUBSCRIPTION_REQUIRED).is_some();
         let body = response.bytes(ERROR_BYTES_MAX).await.unwrap_or_default();
         let text = format!("the master responded with {status} {}", String::from_utf8_lossy(&body).trim());
         let text = text.trim_end().to_owned();
+        if needs_subscription {
+            return Err(Error::NeedsSubscription(text));
+        }
         Err(if is_refusal(status) { Error::Refused(text) } else { Error::Unavailable(text) })
     }
 

@@ -84,6 +84,7 @@ pub(crate) enum Link {
     Up {
         calls: mpsc::UnboundedSender<Call>,
         heartbeat: Duration,
+        stream_id: String,
         /// Dropping this stops the event reader, which closes the connection.
         reading: oneshot::Sender<()>,
     },
@@ -178,14 +179,14 @@ impl<S: Scheduler> SchedulerProcess<S> {
         let refused = cx.pid().defer(|process: &mut Self, cx, (kind, text)| process.refused(cx, kind, text));
         let stream_id = events.stream_id().to_owned();
         // Run on the node, so that calls sent just before this actor stops are still delivered.
-        let made = cx.node().run(self.client().call_in_order(master, stream_id, waiting, refused));
+        let made = cx.node().run(self.client().call_in_order(master, stream_id.clone(), waiting, refused));
         cx.run(made, |process, cx, _| {
             if matches!(process.link, Link::Closing { .. }) {
                 process.end(cx, Ok(()));
             }
         });
         let (reading, mut stopped) = oneshot::channel();
-        self.link = Link::Up { calls, heartbeat: Duration::from_secs(15), reading };
+        self.link = Link::Up { calls, heartbeat: Duration::from_secs(15), stream_id, reading };
         self.restart_watchdog(cx);
         let read = async move {
             loop {
@@ -324,6 +325,11 @@ impl<S: Scheduler> SchedulerProcess<S> {
             Request::Call(call) => self.call(*call),
             Request::Stop { teardown: false } => self.end(cx, Ok(())),
             Request::Stop { teardown: true } => self.tear_down(cx),
+            Request::StreamId(promise) => {
+                if let Link::Up { stream_id, .. } = &self.link {
+                    promise.set(stream_id.clone());
+                }
+            }
         }
     }
 
