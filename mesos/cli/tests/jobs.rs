@@ -5,6 +5,7 @@ mod console;
 mod failover;
 mod getting_started;
 mod groups;
+mod hidden_state;
 mod history;
 mod images;
 mod migration;

@@ -1,5 +1,7 @@
 //! The connection to the master, through the scheduler library.
 
+use std::sync::Arc;
+
 use futures::future::join;
 use libprocess::{Future, FutureError, Node};
 use mesos_api::v1::scheduler::{Call, call, event};
@@ -7,6 +9,7 @@ use mesos_api::v1::{AgentId, ExecutorId, FrameworkInfo, InverseOffer, Offer, Off
 use mesos_coordination::Leader;
 use mesos_jobs::{ClusterView, Event, InventoryError, Scope};
 use mesos_scheduler::{Config, Driver, Scheduler, inventory};
+use parking_lot::Mutex;
 use tracing::warn;
 
 /// Receives the events of one connection.
@@ -24,17 +27,42 @@ pub trait Connection: Send {
     fn call(&self, call: Call);
 }
 
-pub(crate) fn over_http(node: &Node, mut config: Config) -> Connector {
+/// What the server does if the master refuses the inventory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum OnRefusal {
+    /// It runs jobs with what the offers show.
+    Continue,
+    /// It waits, as during an outage of the master.
+    Wait,
+}
+
+/// The driver of the latest subscription, which a master that hides its state accepts in place of a credential.
+type Subscriber = Arc<Mutex<Option<Driver>>>;
+
+pub(crate) fn over_http(node: &Node, config: Config, on_refusal: OnRefusal) -> (Connector, InventoryReader) {
+    let subscriber = Subscriber::default();
+    let reader = inventory_reader(node, config.clone(), Arc::clone(&subscriber), on_refusal);
+    (connector(node, config, subscriber), reader)
+}
+
+fn connector(node: &Node, mut config: Config, subscriber: Subscriber) -> Connector {
     let node = node.clone();
     // An update is acknowledged only when it is in the log.
     config.explicit_acknowledgements = true;
     Box::new(move |framework, events| {
         config.framework = framework;
-        Box::new(Http(mesos_scheduler::start(&node, config.clone(), Forwarder(events)).driver()))
+        let driver = mesos_scheduler::start(&node, config.clone(), Forwarder(events)).driver();
+        *subscriber.lock() = Some(driver.clone());
+        Box::new(Http(driver))
     })
 }
 
-pub(crate) fn inventory_over_http(node: &Node, config: Config) -> InventoryReader {
+fn inventory_reader(
+    node: &Node,
+    config: Config,
+    subscriber: Subscriber,
+    on_refusal: OnRefusal,
+) -> InventoryReader {
     let node = node.clone();
     Box::new(move |scope| {
         let scope = match scope {
@@ -42,14 +70,26 @@ pub(crate) fn inventory_over_http(node: &Node, config: Config) -> InventoryReade
             Scope::TaskIds => inventory::Scope::AgentsAndTaskIds,
             Scope::Everything => inventory::Scope::AgentsAndTasks,
         };
-        let both = join(inventory::read(&node, &config, scope), inventory::directory(&node, &config));
+        let mut reader = inventory::Reader::new(&node, &config);
+        if let Some(driver) = subscriber.lock().clone() {
+            reader = reader.with_subscription(driver);
+        }
+        let both = join(reader.read(scope), reader.directory());
         node.run(async move {
             let (state, directory) = both.await;
             let directory = match outcome(directory) {
                 Err(InventoryError::Unsupported(_)) => None,
                 directory => Some(directory?),
             };
-            Ok(ClusterView { state: outcome(state)?, directory })
+            match outcome(state) {
+                Err(InventoryError::Unsupported(cause)) if on_refusal == OnRefusal::Wait => {
+                    Err(InventoryError::Unavailable(format!(
+                        "--require_inventory is set, and the master refuses its inventory; upgrade the master, or set \
+                         the flag to false: {cause}"
+                    )))
+                }
+                state => Ok(ClusterView { state: state?, directory }),
+            }
         })
     })
 }
@@ -58,6 +98,7 @@ fn outcome<T>(response: Result<Result<T, inventory::Error>, FutureError>) -> Res
     match response {
         Ok(Ok(value)) => Ok(value),
         Ok(Err(inventory::Error::Refused(cause))) => Err(InventoryError::Unsupported(cause)),
+        Ok(Err(inventory::Error::NeedsSubscription(_))) => Err(InventoryError::NeedsSubscription),
         Ok(Err(error)) => Err(InventoryError::Unavailable(error.to_string())),
         Err(error) => Err(InventoryError::Unavailable(error.to_string())),
     }

@@ -34,6 +34,10 @@ stout::flags! {
             /// User of jobs that name none. Defaults to the server's own user, and with --profile=secure to nobody.
             default_user: Option<String>,
 
+            /// Wait while the master refuses to list its agents, volumes and tasks, as Apache Mesos does. Otherwise the server
+            /// relies on offers, and can miss an existing volume or stop a task on a deactivated agent.
+            require_inventory: bool,
+
             /// File with the credential that the framework presents to the master.
             credential: Option<PathBuf>,
 

@@ -13,7 +13,8 @@ use mesos_modules::{AccessModules, Catalogue, ModuleError};
 use mesos_scheduler::Config;
 use stout::flags::Presets;
 
-use crate::{Flags, Parts, access, api, connection};
+use crate::connection::{self, OnRefusal};
+use crate::{Flags, Parts, access, api};
 
 /// The directory of the replica within the work directory.
 pub const LOG_DIRECTORY: &str = "jobs_log";
@@ -109,15 +110,18 @@ impl Flags {
         let own = node.clone();
         let election = move || Election::start(&own, url.as_ref(), session_timeout);
         let has_standbys = self.quorum.is_some_and(|quorum| quorum > 1);
+        let framework = config.framework.clone();
+        let on_refusal = if self.require_inventory { OnRefusal::Wait } else { OnRefusal::Continue };
+        let (connector, inventory) = connection::over_http(node, config, on_refusal);
         Ok(Parts {
             id: uuid::Uuid::new_v4().to_string(),
-            framework: config.framework.clone(),
+            framework,
             log: self.open_log(node)?,
             election: election(),
             rejoin: has_standbys.then(|| Box::new(election) as _),
             has_own_agents: false,
-            inventory: connection::inventory_over_http(node, config.clone()),
-            connector: connection::over_http(node, config),
+            inventory,
+            connector,
         })
     }
 

@@ -7,7 +7,6 @@ use stout::Time;
 
 use crate::instance::Key;
 use crate::job::Job;
-use crate::recovery::Verification;
 use crate::scheduler::Scheduler;
 use crate::state::Entry;
 use crate::task::{Phase, Task, TaskName};
@@ -75,7 +74,7 @@ impl Scheduler {
     }
 
     pub(crate) fn discovery(&mut self, entry: &Entry) -> Discovery {
-        if self.verification != Verification::Done {
+        if self.is_log_in_doubt() {
             return Discovery::Unverified;
         }
         if std::mem::take(&mut self.must_publish_all) {

@@ -66,6 +66,9 @@ pub enum InventoryError {
     /// The master lacks the call, or denies it.
     #[error("{0}")]
     Unsupported(String),
+    /// The master hides its state, and the request lacked the stream ID of a current subscription.
+    #[error("the master shows its inventory only to a subscribed scheduler")]
+    NeedsSubscription,
 }
 
 /// A request that has been sent.
@@ -107,6 +110,8 @@ struct KnownVolume {
 pub(crate) struct Inventory {
     wanted: Option<Scope>,
     in_flight: Option<Sent>,
+    /// Whether the response to that request must be ignored.
+    is_cancelled: bool,
     next_request_at: Time,
     /// The failure of the latest request.
     error: Option<InventoryError>,
@@ -171,7 +176,7 @@ impl Inventory {
     /// retried by itself, so it answers only for the time before its request.
     pub(crate) fn is_settled_since(&self, since: Time) -> bool {
         match self.error {
-            Some(InventoryError::Unavailable(_)) => true,
+            Some(InventoryError::Unavailable(_) | InventoryError::NeedsSubscription) => true,
             Some(InventoryError::Unsupported(_)) => self.failed_at >= since,
             None => self.is_read_since(since),
         }
@@ -217,9 +222,18 @@ impl Inventory {
         step.effects.push(Effect::ReadInventory(scope));
     }
 
-    /// Returns the request to which a response belongs.
+    /// Returns the request to which a response belongs. A cancelled one is repeated instead.
     pub(crate) fn take_request(&mut self) -> Option<Sent> {
-        self.in_flight.take()
+        let sent = self.in_flight.take()?;
+        if std::mem::take(&mut self.is_cancelled) {
+            self.want_at_once(sent.scope);
+            return None;
+        }
+        Some(sent)
+    }
+
+    pub(crate) fn cancel_request(&mut self) {
+        self.is_cancelled = self.in_flight.is_some();
     }
 
     pub(crate) fn retry_later(&mut self, scope: Scope, now: Time) {
@@ -365,14 +379,21 @@ impl Inventory {
 
     /// Makes the next decision ask again, because the master may have changed.
     pub(crate) fn forget_error(&mut self) {
+        if self.needs_subscription() {
+            self.next_request_at = Time::EPOCH;
+        }
         self.error = None;
     }
 
     pub(crate) fn unavailability(&self) -> Option<&str> {
         match &self.error {
             Some(InventoryError::Unavailable(cause)) => Some(cause),
-            Some(InventoryError::Unsupported(_)) | None => None,
+            Some(InventoryError::Unsupported(_) | InventoryError::NeedsSubscription) | None => None,
         }
+    }
+
+    pub(crate) fn needs_subscription(&self) -> bool {
+        self.error == Some(InventoryError::NeedsSubscription)
     }
 
     pub(crate) fn is_unsupported(&self) -> bool {

@@ -75,6 +75,7 @@ mod peers;
 mod pending_kills;
 mod placement;
 mod precedence;
+mod preliminary;
 mod purged;
 mod quota;
 mod reconciliation;

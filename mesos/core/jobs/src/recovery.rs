@@ -19,6 +19,7 @@ use stout::Time;
 
 use crate::adoption::Found;
 use crate::inventory::{ClusterView, InventoryError, Scope};
+use crate::preliminary::Preliminary;
 use crate::scheduler::Scheduler;
 use crate::service::Listing;
 use crate::state::Identity;
@@ -40,7 +41,7 @@ const SERIALS_PER_SECOND: u64 = 1000;
 /// How far the comparison of the log with the master's inventory is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Verification {
-    /// The leader must not subscribe or start runs.
+    /// The leader must not start runs, or subscribe other than as in [`preliminary`](crate::preliminary).
     Pending,
     Done,
 }
@@ -73,12 +74,21 @@ fn all_tasks(lists: GetTasks) -> Vec<v1::Task> {
 impl Scheduler {
     pub(crate) fn verify_log(&mut self) {
         self.verification = Verification::Pending;
+        if self.preliminary == Preliminary::Needed {
+            // The master may no longer hide its state.
+            self.preliminary = Preliminary::Unneeded;
+        }
         self.inventory.want_at_once(Scope::Everything);
     }
 
     pub(crate) fn is_checking_log(&self) -> bool {
         let identity = &self.state.identity;
-        self.verification == Verification::Pending && (identity.may_be_behind() || identity.wait.is_some())
+        self.is_log_in_doubt() && (identity.may_be_behind() || identity.wait.is_some())
+    }
+
+    /// Returns whether the comparison with the master is pending, and can make progress.
+    pub(crate) fn is_log_in_doubt(&self) -> bool {
+        self.verification == Verification::Pending && !self.is_verification_deferred()
     }
 
     pub(crate) fn receive_inventory(
@@ -115,15 +125,18 @@ impl Scheduler {
                     self.find_duplicate_volumes(now);
                 }
             }
-            Err(error @ InventoryError::Unavailable(_)) => {
+            Err(error @ (InventoryError::Unavailable(_) | InventoryError::NeedsSubscription)) => {
+                if error == InventoryError::NeedsSubscription {
+                    self.require_subscription();
+                }
                 self.inventory.record_error(error, sent.at);
                 return self.inventory.retry_later(sent.scope, now);
             }
             Err(error @ InventoryError::Unsupported(_)) => {
                 if self.verification != Verification::Done {
                     self.step.warn(format!(
-                        "cannot read the master's inventory, so tasks and volumes that the log lacks are not found: \
-                         {error}"
+                        "cannot read the master's inventory, so tasks and volumes that the log lacks are not found; use \
+                         --require_inventory to wait for it instead: {error}"
                     ));
                     self.compare_with_master(&[], Vec::new(), now);
                 } else if !self.inventory.is_unsupported() {

@@ -24,6 +24,7 @@ use crate::inventory::{ClusterView, Inventory, InventoryError, Scope};
 use crate::job::Job;
 use crate::launch_outages::LaunchOutages;
 use crate::offers::{Offers, is_imminent};
+use crate::preliminary::{self, Preliminary};
 use crate::purged::Purged;
 use crate::quota::Charge;
 use crate::reconciliation::Reconciliation;
@@ -44,7 +45,7 @@ const INVERSE_OFFER_FILTER: Filters = Filters { refuse_seconds: Some(60.0) };
 /// How long a failover of the master may take before the states of the jobs count as unknown.
 const DISCONNECTION_GRACE: Duration = Duration::from_secs(15);
 /// The scheduler API has no error codes. Every version of Mesos reports a teardown with this text.
-const REMOVED_ERROR: &str = "has been removed";
+pub(crate) const REMOVED_ERROR: &str = "has been removed";
 
 /// An event of the connection to the master.
 #[derive(Clone, Debug)]
@@ -134,6 +135,7 @@ pub struct Scheduler {
     pub(crate) contact: Contact,
     pub(crate) inventory: Inventory,
     pub(crate) verification: Verification,
+    pub(crate) preliminary: Preliminary,
     pub(crate) awaited: Awaited,
     pub(crate) purged: Purged,
     pub(crate) volume_watch: Watch,
@@ -220,6 +222,7 @@ impl Scheduler {
             contact: Contact::Fine,
             inventory,
             verification: Verification::Pending,
+            preliminary: Preliminary::Unneeded,
             reconciliation: Reconciliation::default(),
             returning_tasks: ReturningTasks::new(),
             unclaimed: BTreeMap::new(),
@@ -240,6 +243,7 @@ impl Scheduler {
 
     /// Records an event. Its effects come from the next [`advance`](Self::advance).
     pub fn handle(&mut self, event: Event, now: Time) {
+        let Some(event) = self.filter_preliminary_event(event, now) else { return };
         match event {
             Event::Subscribed(id) => self.subscribed(id, now),
             Event::MasterLocated(address) => self.master = Some(address),
@@ -380,6 +384,7 @@ impl Scheduler {
         self.handle_delayed_updates(now);
         let mut step = Step { now, due: Time::MAX, ..take(&mut self.step) };
         step.is_log_verified = self.verification == Verification::Done;
+        let was_preliminary = self.preliminary.is_open();
         self.connect(&mut step);
         step.is_subscribed = self.subscription.is_up();
         self.watch_contact(&mut step);
@@ -396,12 +401,11 @@ impl Scheduler {
         self.announce_demand(&mut step);
         offers.respond(&mut step);
         self.deliver_endpoints(&advanced, &entry, &mut step);
-        // Without jobs, a master that is absent or unreachable is of no concern.
-        if self.inventory.unavailability().is_none()
-            || self.agenda.has_jobs()
-            || self.purged.watched_since.is_some()
-        {
+        if self.should_request_inventory() {
             self.inventory.request(&mut step);
+        }
+        if was_preliminary || self.preliminary.is_open() {
+            preliminary::withhold_calls(&mut step.effects);
         }
 
         let discovery = self.discovery(&entry);
@@ -411,6 +415,17 @@ impl Scheduler {
         }
         let due = step.due.min(self.agenda.earliest());
         Output { entry, must_compact, effects: step.effects, due, changed_jobs: advanced, discovery }
+    }
+
+    /// Without jobs, a master that is absent, or that requires a subscription, is of no concern.
+    fn should_request_inventory(&self) -> bool {
+        if self.agenda.has_jobs() {
+            return true;
+        }
+        if self.inventory.needs_subscription() {
+            return self.subscription.is_up();
+        }
+        self.inventory.unavailability().is_none() || self.purged.watched_since.is_some()
     }
 
     fn take_offers(&mut self, step: &Step) -> Offers {
@@ -431,16 +446,21 @@ impl Scheduler {
     }
 
     fn connect(&mut self, step: &mut Step) {
-        if !step.is_log_verified {
+        if !step.is_log_verified && self.preliminary == Preliminary::Unneeded {
             return;
+        }
+        if step.is_log_verified && self.preliminary.is_open() {
+            self.subscription.replace_connection();
         }
         if let Some(roles) = self.subscription.next_request(&self.agenda.roles(), step.now) {
             let id = self.state.identity.framework_id.clone().map(Into::into);
-            step.effects.push(Effect::Connect(Box::new(FrameworkInfo {
-                id,
-                roles,
-                ..self.framework.clone()
-            })));
+            let mut framework = FrameworkInfo { id, roles, ..self.framework.clone() };
+            if step.is_log_verified {
+                self.close_preliminary_connection();
+            } else {
+                framework = self.open_preliminary_connection(framework);
+            }
+            step.effects.push(Effect::Connect(Box::new(framework)));
         }
         self.subscription.set_timers(step);
     }

@@ -109,6 +109,13 @@ impl Subscription {
         self.error = Some(error);
     }
 
+    /// Makes the next request replace a connection that has not been reported as subscribed.
+    pub(crate) fn replace_connection(&mut self) {
+        if self.is_subscribing() {
+            self.link = Link::default();
+        }
+    }
+
     pub(crate) fn rejected(&mut self, error: String, now: Time) {
         let new_roles: Vec<_> = self.requested_roles().difference(&self.accepted).cloned().collect();
         match &new_roles[..] {

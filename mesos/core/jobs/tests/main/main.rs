@@ -17,6 +17,7 @@ mod observation;
 mod owners;
 mod pending_kills;
 mod placement;
+mod preliminary;
 mod provisional;
 mod recovery;
 mod returning;

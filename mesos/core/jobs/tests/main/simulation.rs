@@ -102,6 +102,11 @@ impl Simulation {
         self.survive();
     }
 
+    fn survive_with_hidden_state(&mut self) {
+        self.harness.cluster.hides_state = true;
+        self.survive();
+    }
+
     fn survive(&mut self) {
         self.apply_good_files();
         self.run(30);
@@ -167,6 +172,17 @@ fn rules_hold_without_an_inventory_for_10_seeds() {
 #[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
 fn rules_hold_without_an_inventory_for_10_000_seeds() {
     sweep(0..10_000, Simulation::survive_without_inventory);
+}
+
+#[test]
+fn rules_hold_with_hidden_state_for_10_seeds() {
+    sweep(0..10, Simulation::survive_with_hidden_state);
+}
+
+#[test]
+#[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
+fn rules_hold_with_hidden_state_for_10_000_seeds() {
+    sweep(0..10_000, Simulation::survive_with_hidden_state);
 }
 
 #[test]

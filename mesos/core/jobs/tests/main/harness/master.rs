@@ -162,6 +162,11 @@ pub(crate) struct Model {
     pub(crate) unpullable_commands: BTreeSet<String>,
     /// Whether the master lacks the inventory, like Apache Mesos.
     pub(crate) lacks_inventory: bool,
+    /// Whether the master shows the inventory only to a subscribed scheduler.
+    pub(crate) hides_state: bool,
+    /// Set from such a subscription until its first call. A server ignores the events of a preliminary one, and the
+    /// model does not repeat them, so it sends none in that time.
+    awaits_first_call: bool,
     /// Whether requests for the inventory fail, although the subscription works.
     pub(crate) fails_inventory: bool,
     /// Whether the update is lost with which the master rejects a task for its volumes.
@@ -244,7 +249,7 @@ impl Model {
         self.tasks.values_mut().for_each(|task| task.is_kill_pending = false);
         self.completed.clear();
         self.statuses.clear();
-        self.is_subscribed = false;
+        self.end_subscription();
         self.events.push_back(Event::Disconnected("no master".to_owned()));
     }
 
@@ -257,7 +262,7 @@ impl Model {
 
     pub(super) fn disconnect_scheduler(&mut self) {
         self.connection = None;
-        self.is_subscribed = false;
+        self.end_subscription();
         // Terminal updates are sent again until they are acknowledged.
         for event in std::mem::take(&mut self.events) {
             if let Event::Update(status) = event
@@ -268,14 +273,24 @@ impl Model {
         }
     }
 
-    pub(super) fn connect(&mut self, framework: FrameworkInfo) {
+    fn end_subscription(&mut self) {
         self.is_subscribed = false;
+        self.awaits_first_call = false;
+    }
+
+    fn has_subscription(&self) -> bool {
+        self.is_subscribed || self.awaits_first_call
+    }
+
+    pub(super) fn connect(&mut self, framework: FrameworkInfo) {
+        self.end_subscription();
         self.connection = Some(framework);
         self.subscribe();
     }
 
     fn subscribe(&mut self) {
-        let Some(mut framework) = self.connection.clone().filter(|_| !self.is_down && !self.is_subscribed)
+        let Some(mut framework) =
+            self.connection.clone().filter(|_| !self.is_down && !self.has_subscription())
         else {
             return;
         };
@@ -283,13 +298,17 @@ impl Model {
             self.connection = None;
             return self.events.push_back(Event::Error("Not authorized".into()));
         }
+        self.awaits_first_call = self.hides_state;
+        if framework.failover_timeout.is_none() {
+            return self.events.push_back(Event::Subscribed("temporary".into()));
+        }
         self.frameworks_created += usize::from(framework.id.is_none());
         let id = framework.id.get_or_insert_with(|| "framework".into()).clone();
         self.revived = framework.roles.iter().cloned().collect();
         self.filters.clear();
         self.framework = Some(framework.clone());
         self.connection = Some(framework);
-        self.is_subscribed = true;
+        self.is_subscribed = !self.awaits_first_call;
         self.events.push_back(Event::Subscribed(id));
     }
 
@@ -477,10 +496,11 @@ impl Model {
         let is_rejected = call.accept.as_ref().is_some_and(|accept| self.creates_existing_volume(accept));
         let launches = tasks.filter(|_| !is_rejected).map(|task| Observation::Launch(Box::new(task.clone())));
         let kills = call.kill.iter().map(|kill| Observation::Kill(kill.task_id.value.clone()));
-        launches.chain(kills).filter(|_| self.is_subscribed).collect()
+        launches.chain(kills).filter(|_| self.has_subscription()).collect()
     }
 
     pub(super) fn call(&mut self, call: Call) {
+        self.is_subscribed |= std::mem::take(&mut self.awaits_first_call);
         if !self.is_subscribed {
             return;
         }
@@ -609,6 +629,8 @@ impl Model {
         }
         let response = if self.is_down || self.fails_inventory {
             Err(InventoryError::Unavailable("no master".to_owned()))
+        } else if self.hides_state && !self.has_subscription() {
+            Err(InventoryError::NeedsSubscription)
         } else if self.lacks_inventory {
             Err(InventoryError::Unsupported("404".to_owned()))
         } else {
