@@ -193,7 +193,8 @@ fn administrator_and_member_get_their_answers() {
 
     let Console { mut server, mut secure } = console;
     browser.click("Overview");
-    browser.shows("zebra-job");
+    // The name is also on the previous page, and in other parts of this one.
+    browser.until("return document.querySelector('.needs-attention')?.innerText.includes('zebra-job')");
     server.daemon.kill();
     secure.agents[0].daemon.kill();
     browser.shows("is not responding");
