@@ -149,10 +149,14 @@ impl Scheduler {
 
     /// Returns why the server cannot follow the tasks of a role.
     pub(super) fn problem(&self, role: &str) -> Option<String> {
-        let is_cut_off = self.disconnected_since().is_some()
-            || !self.subscription.is_up() && self.inventory.unavailability().is_some();
-        let cut_off = || format!("not connected to the master: {}", self.disconnection_cause());
-        self.subscription.problem(role).or_else(|| is_cut_off.then(cut_off))
+        if let Some(problem) = self.subscription.problem(role) {
+            return Some(problem);
+        }
+        let unavailability = self.inventory.unavailability();
+        if self.disconnected_since().is_some() || !self.subscription.is_up() && unavailability.is_some() {
+            return Some(format!("not connected to the master: {}", self.disconnection_cause()));
+        }
+        unavailability.map(|cause| format!("cannot read the master's inventory: {cause}"))
     }
 
     pub(super) fn summary(&self, job: &Job) -> Summary {
