@@ -1,8 +1,9 @@
 //! The state of a leading server, which performs each step of the model after it is durable.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use libprocess::{Context, Promise, TaskHandle};
+use libprocess::{Context, Future, Promise, TaskHandle};
 use mesos_jobs::Scheduler;
 use stout::Time;
 
@@ -10,6 +11,14 @@ use crate::Connection;
 use crate::feed::Publisher;
 use crate::journal::Journal;
 use crate::process::ServerProcess;
+
+/// What a request waits for.
+pub(crate) enum Condition {
+    /// A list of agents from this time or later.
+    AgentsSince(Time),
+    /// The comparison of the log with the master, for a job file with this role.
+    LogCheck { role: String },
+}
 
 pub(crate) struct Leader {
     pub(crate) scheduler: Scheduler,
@@ -22,8 +31,8 @@ pub(crate) struct Leader {
     pub(crate) generation: u64,
     /// The changes to confirm when the next entry is durable.
     pub(crate) waiting: Vec<Promise<()>>,
-    /// The requests that wait for a list of agents from this time or later.
-    pub(crate) awaiting_agents: Vec<(Time, Promise<()>)>,
+    /// The requests that wait for the model to learn something from the master.
+    suspended_requests: Vec<(Condition, Promise<()>)>,
     pub(crate) is_writing: bool,
     /// When the model must advance next.
     pub(crate) due: Time,
@@ -42,12 +51,34 @@ impl Leader {
             connection: None,
             generation: 0,
             waiting: Vec::new(),
-            awaiting_agents: Vec::new(),
+            suspended_requests: Vec::new(),
             is_writing: false,
             due: Time::MAX,
             rests_until: Time::EPOCH,
             timer: None,
         }
+    }
+
+    /// Returns a future that ends when a condition holds, or after a timeout.
+    pub(crate) fn wait_for(
+        &mut self,
+        condition: Condition,
+        timeout: Duration,
+        cx: &mut Context<ServerProcess>,
+    ) -> Future<()> {
+        let (promise, met) = Promise::pair();
+        self.suspended_requests.push((condition, promise));
+        self.step_by(cx.now(), cx);
+        met.after(cx.node().clock(), timeout, |_| Future::ready(()))
+    }
+
+    /// Ends the waits whose conditions hold.
+    pub(crate) fn resume_requests(&mut self) {
+        let met = self.suspended_requests.extract_if(.., |(condition, _)| match condition {
+            Condition::AgentsSince(time) => self.scheduler.has_agents_since(*time),
+            Condition::LogCheck { role } => self.scheduler.is_log_check_settled(role),
+        });
+        met.for_each(|(_, promise)| promise.set(()));
     }
 
     /// Makes sure that a step happens no later than `time`.

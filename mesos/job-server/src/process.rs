@@ -14,7 +14,7 @@ use stout::Time;
 use tracing::{error, info, warn};
 
 use crate::feed::Publisher;
-use crate::leader::Leader;
+use crate::leader::{Condition, Leader};
 use crate::metrics::{Gauges, Sample};
 use crate::{Parts, Rejection};
 
@@ -155,10 +155,21 @@ impl ServerProcess {
         if !request(&mut leader.scheduler, now) || leader.scheduler.has_agents_since(now) {
             return Future::ready(());
         }
-        let (promise, read) = Promise::pair();
-        leader.awaiting_agents.push((now, promise));
-        leader.step_by(now, cx);
-        read.after(cx.node().clock(), timeout, |_| Future::ready(()))
+        leader.wait_for(Condition::AgentsSince(now), timeout, cx)
+    }
+
+    /// Returns a future that ends when the model has compared its log with the master, or has tried to.
+    pub(crate) fn check_log(
+        &mut self,
+        cx: &mut Context<Self>,
+        timeout: Duration,
+        role: String,
+    ) -> Future<()> {
+        let Role::Leader(leader) = &mut self.role else { return Future::ready(()) };
+        if !leader.scheduler.request_log_check(&role) || leader.scheduler.is_log_check_settled(&role) {
+            return Future::ready(());
+        }
+        leader.wait_for(Condition::LogCheck { role }, timeout, cx)
     }
 
     pub(crate) fn end_wait_for_drain_lock(&mut self, requested_at: Time) {
@@ -204,9 +215,7 @@ impl ServerProcess {
                 due = due.max(leader.rests_until);
             }
             leader.scheduler.handle(event, cx.now());
-            let Leader { scheduler, awaiting_agents, .. } = &mut **leader;
-            let served = awaiting_agents.extract_if(.., |(since, _)| scheduler.has_agents_since(*since));
-            served.for_each(|(_, promise)| promise.set(()));
+            leader.resume_requests();
             leader.step_by(due, cx);
         }
     }

@@ -24,6 +24,9 @@ use crate::{Connector, Flags, InventoryReader, access};
 /// The longest time for which a request waits for a new list of agents.
 const AGENTS_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// The same for the comparison of a lost log with the master, which may first wait 15 seconds for absent agents.
+const LOG_CHECK_TIMEOUT: Duration = Duration::from_secs(20);
+
 /// The same for the verdict on a drain, which must arrive within the master's five seconds.
 const DRAIN_AGENTS_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -142,8 +145,13 @@ impl Server {
         stored.await.map(|()| rollout).map_err(|_| Rejection::Interrupted)
     }
 
-    /// Returns when the leader knows the agents well enough to judge a change, or has tried to.
+    /// Returns when the leader knows the agents and their tasks well enough to judge a change, or has tried to.
     pub(crate) async fn read_agents_for(&self, name: String, change: Change) {
+        if let Change::Apply { spec, .. } = &change {
+            let role = spec.role.clone();
+            let _ =
+                self.pid.ask_future(move |server, cx| server.check_log(cx, LOG_CHECK_TIMEOUT, role)).await;
+        }
         let request = move |jobs: &mut Scheduler, now| jobs.request_agents_for(&name, &change, now);
         // If the leader stops meanwhile, the change says so.
         let _ = self.pid.ask_future(move |server, cx| server.read_agents(cx, AGENTS_TIMEOUT, request)).await;

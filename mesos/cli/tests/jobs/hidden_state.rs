@@ -28,6 +28,9 @@ fn job_survives_a_lost_log_and_an_update_on_a_deactivated_agent() {
 
     let _new_server = serve(&shell, new_port, "");
     let server = format!("--server 127.0.0.1:{new_port}");
+    until("the warning", || {
+        shell.exits(&format!("job list {server}"), 0).stderr.find("job db is not in the server's log")
+    });
     shell.output(&format!("job apply db.toml {server}"));
     assert_eq!(running(&shell, &format!("db {server}"), "task_id"), [task]);
     until("one framework", || (frameworks().as_array().unwrap().len() == 1).then_some(()));

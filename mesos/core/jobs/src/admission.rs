@@ -1,6 +1,7 @@
 //! The one door: every change passes [`Scheduler::admit`], and a plan is its dry run.
 
 mod actions;
+mod lost_log;
 mod other_jobs;
 mod owners;
 
@@ -89,6 +90,7 @@ impl Scheduler {
     ) -> Result<Arc<Spec>, Error> {
         if let Change::Apply { spec, volumes } = change {
             let spec = self.complete_file(name, spec, allowed)?;
+            self.check_log_is_comparable(&spec.role)?;
             self.check_owner(&spec, allowed)?;
             self.check_definition(&spec, *volumes, None, allowed)?;
             return Ok(spec);

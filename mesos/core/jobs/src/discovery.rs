@@ -7,6 +7,7 @@ use stout::Time;
 
 use crate::instance::Key;
 use crate::job::Job;
+use crate::recovery::Verification;
 use crate::scheduler::Scheduler;
 use crate::state::Entry;
 use crate::task::{Phase, Task, TaskName};
@@ -74,7 +75,7 @@ impl Scheduler {
     }
 
     pub(crate) fn discovery(&mut self, entry: &Entry) -> Discovery {
-        if self.is_log_in_doubt() {
+        if self.verification != Verification::Done {
             return Discovery::Unverified;
         }
         if std::mem::take(&mut self.must_publish_all) {

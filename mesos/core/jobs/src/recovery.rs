@@ -19,7 +19,6 @@ use stout::Time;
 
 use crate::adoption::Found;
 use crate::inventory::{ClusterView, InventoryError, Scope};
-use crate::preliminary::Preliminary;
 use crate::scheduler::Scheduler;
 use crate::service::Listing;
 use crate::state::Identity;
@@ -74,21 +73,14 @@ fn all_tasks(lists: GetTasks) -> Vec<v1::Task> {
 impl Scheduler {
     pub(crate) fn verify_log(&mut self) {
         self.verification = Verification::Pending;
-        if self.preliminary == Preliminary::Needed {
-            // The master may no longer hide its state.
-            self.preliminary = Preliminary::Unneeded;
-        }
         self.inventory.want_at_once(Scope::Everything);
     }
 
     pub(crate) fn is_checking_log(&self) -> bool {
         let identity = &self.state.identity;
-        self.is_log_in_doubt() && (identity.may_be_behind() || identity.wait.is_some())
-    }
-
-    /// Returns whether the comparison with the master is pending, and can make progress.
-    pub(crate) fn is_log_in_doubt(&self) -> bool {
-        self.verification == Verification::Pending && !self.is_verification_deferred()
+        let is_deferred = self.preliminary.lacks_role() && !self.agenda.has_jobs();
+        let is_pending = self.verification == Verification::Pending && !is_deferred;
+        is_pending && (identity.may_be_behind() || identity.wait.is_some())
     }
 
     pub(crate) fn receive_inventory(
@@ -128,6 +120,8 @@ impl Scheduler {
             Err(error @ (InventoryError::Unavailable(_) | InventoryError::NeedsSubscription)) => {
                 if error == InventoryError::NeedsSubscription {
                     self.require_subscription();
+                } else if self.subscription.is_up() && self.inventory.unavailability().is_none() {
+                    self.step.warn(format!("cannot read the master's inventory; retrying: {error}"));
                 }
                 self.inventory.record_error(error, sent.at);
                 return self.inventory.retry_later(sent.scope, now);
@@ -236,7 +230,8 @@ impl Scheduler {
             return false;
         }
         self.step.warn(format!("the log has no framework: taking over framework {id} and its tasks"));
-        if self.state.identity.framework_id.replace(id).is_some() || self.subscription.is_subscribing() {
+        let has_other_id = self.state.identity.framework_id.replace(id).is_some();
+        if (has_other_id || self.subscription.is_subscribing()) && !self.preliminary.is_temporary() {
             self.subscription.close("taking over an earlier framework".to_owned(), now);
         }
         true

@@ -222,7 +222,7 @@ impl Scheduler {
             contact: Contact::Fine,
             inventory,
             verification: Verification::Pending,
-            preliminary: Preliminary::Unneeded,
+            preliminary: Preliminary::default(),
             reconciliation: Reconciliation::default(),
             returning_tasks: ReturningTasks::new(),
             unclaimed: BTreeMap::new(),
@@ -417,13 +417,13 @@ impl Scheduler {
         Output { entry, must_compact, effects: step.effects, due, changed_jobs: advanced, discovery }
     }
 
-    /// Without jobs, a master that is absent, or that requires a subscription, is of no concern.
+    /// Without jobs, a master that is absent, or that has rejected the subscription, is of no concern.
     fn should_request_inventory(&self) -> bool {
         if self.agenda.has_jobs() {
             return true;
         }
         if self.inventory.needs_subscription() {
-            return self.subscription.is_up();
+            return self.subscription.is_up() || self.preliminary.is_open();
         }
         self.inventory.unavailability().is_none() || self.purged.watched_since.is_some()
     }
@@ -446,23 +446,23 @@ impl Scheduler {
     }
 
     fn connect(&mut self, step: &mut Step) {
-        if !step.is_log_verified && self.preliminary == Preliminary::Unneeded {
-            return;
-        }
-        if step.is_log_verified && self.preliminary.is_open() {
-            self.subscription.replace_connection();
-        }
-        if let Some(roles) = self.subscription.next_request(&self.agenda.roles(), step.now) {
-            let id = self.state.identity.framework_id.clone().map(Into::into);
-            let mut framework = FrameworkInfo { id, roles, ..self.framework.clone() };
-            if step.is_log_verified {
-                self.close_preliminary_connection();
-            } else {
-                framework = self.open_preliminary_connection(framework);
+        if step.is_log_verified && self.agenda.has_jobs() {
+            if self.preliminary.is_open() {
+                self.subscription.replace_connection();
             }
-            step.effects.push(Effect::Connect(Box::new(framework)));
+            if let Some(roles) = self.subscription.next_request(&self.agenda.roles(), step.now) {
+                self.end_preliminary_subscription();
+                step.effects.push(Effect::Connect(Box::new(self.framework_with(roles))));
+            }
+        } else {
+            self.connect_preliminarily(step);
         }
         self.subscription.set_timers(step);
+    }
+
+    pub(crate) fn framework_with(&self, roles: Vec<String>) -> FrameworkInfo {
+        let id = self.state.identity.framework_id.clone().map(Into::into);
+        FrameworkInfo { id, roles, ..self.framework.clone() }
     }
 
     fn watch_contact(&mut self, step: &mut Step) {

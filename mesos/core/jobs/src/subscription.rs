@@ -82,7 +82,11 @@ impl Subscription {
         matches!(self.link, Link::Subscribing { .. })
     }
 
-    fn requested_roles(&self) -> BTreeSet<String> {
+    pub(crate) fn is_closed(&self) -> bool {
+        matches!(self.link, Link::Closed { .. })
+    }
+
+    pub(crate) fn requested_roles(&self) -> BTreeSet<String> {
         match &self.link {
             Link::Closed { .. } => BTreeSet::new(),
             Link::Subscribing { roles } | Link::Up { roles } => roles.clone(),
@@ -113,6 +117,7 @@ impl Subscription {
     pub(crate) fn replace_connection(&mut self) {
         if self.is_subscribing() {
             self.link = Link::default();
+            self.error = None;
         }
     }
 
@@ -135,10 +140,15 @@ impl Subscription {
         self.rejected.remove(role);
     }
 
+    /// Returns the master's error if it has recently rejected a role.
+    pub(crate) fn rejection(&self, role: &str) -> Option<&str> {
+        self.rejected.get(role).map(|rejection| rejection.error.as_str())
+    }
+
     /// Returns why a role cannot receive offers.
     pub(crate) fn problem(&self, role: &str) -> Option<String> {
-        match self.rejected.get(role) {
-            Some(Rejection { error, .. }) => {
+        match self.rejection(role) {
+            Some(error) => {
                 Some(format!("the master rejected the job server's principal or this role: {error}"))
             }
             None => self.error().map(|error| format!("not connected to the master: {error}")),
@@ -169,6 +179,15 @@ impl Subscription {
         let roles: BTreeSet<_> = known.into_iter().chain(new).cloned().collect();
         self.link = Link::Subscribing { roles: roles.clone() };
         Some(roles.into_iter().collect())
+    }
+
+    /// Like [`next_request`](Self::next_request), for a connection that receives no offers.
+    pub(crate) fn next_request_without_roles(&mut self, now: Time) -> Option<Vec<String>> {
+        if !matches!(self.link, Link::Closed { retry_at } if retry_at <= now) {
+            return None;
+        }
+        self.link = Link::Subscribing { roles: BTreeSet::new() };
+        Some(Vec::new())
     }
 
     pub(crate) fn set_timers(&self, step: &mut Step) {

@@ -150,6 +150,19 @@ impl Harness {
         self
     }
 
+    /// Does what the server does before it judges a file with this role, and returns how many seconds that has taken.
+    pub(crate) fn wait_for_log_check(&mut self, role: &str) -> u64 {
+        self.due = self.now();
+        self.scheduler.request_log_check(role);
+        let mut seconds = 0;
+        while !self.scheduler.is_log_check_settled(role) {
+            assert!(seconds < 20, "the comparison does not end");
+            self.run(1);
+            seconds += 1;
+        }
+        seconds
+    }
+
     /// Does what the server does before its verdict on a drain.
     pub(crate) fn prepare_drain(&mut self, agents: &[String]) -> &mut Self {
         self.due = self.now();

@@ -3,7 +3,7 @@
 use mesos_api::v1::scheduler::call;
 use mesos_api::v1::{Offer, TaskState, TaskStatus};
 use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Discovery, Effect, Event, RolloutState, Scope};
+use mesos_jobs::{Change, Effect, Event, RolloutState};
 
 use crate::harness::{Condition, Harness};
 use crate::volumes::database;
@@ -38,15 +38,78 @@ fn first_job_starts_without_a_delay_or_a_second_framework() {
 
 #[test]
 fn server_without_jobs_is_ready_and_does_not_poll() {
+    for (requires_role, requests) in [(false, 2), (true, 1)] {
+        let mut harness = hiding(&["a"]);
+        harness.cluster.requires_role = requires_role;
+        harness.run(100);
+        assert!(!harness.scheduler.server_status(&|_| true).is_checking_log, "{requires_role}");
+        assert_eq!(
+            (harness.cluster.inventory_requests.len(), harness.cluster.frameworks_created),
+            (requests, 0)
+        );
+    }
+}
+
+#[test]
+fn records_of_a_lost_log_are_not_replaced_by_an_empty_set() {
+    for requires_role in [false, true] {
+        let mut harness = with_database(&["a"]);
+        harness.cluster.requires_role = requires_role;
+        let records = harness.directory.clone();
+        harness.restore(Vec::new()).run(30);
+        assert_eq!(harness.directory, records, "{requires_role}");
+    }
+}
+
+#[test]
+fn first_file_after_a_lost_log_is_judged_by_the_running_tasks() {
+    let obstacles: [fn(&mut Harness); 4] = [
+        |harness| harness.cluster.hides_state = true,
+        |harness| (harness.cluster.hides_state, harness.cluster.requires_role) = (true, true),
+        |harness| harness.cluster.is_down = true,
+        |harness| _ = harness.set("b", Condition::Absent),
+    ];
+    for (case, obstacle) in obstacles.iter().enumerate() {
+        let file = "command = 'serve'; role = 'r'; keep_count = true";
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.set("b", Condition::Deactivated).apply_as("ann", "job", file).unwrap();
+        harness.change(Change::Scale { count: 3 }).run(15);
+        let tasks = harness.tasks();
+        obstacle(&mut harness);
+        harness.restore(Vec::new());
+        harness.cluster.is_down = false;
+
+        harness.wait_for_log_check("r");
+        let refusal = harness.apply_as("bob", "job", file).unwrap_err().to_string();
+        assert!(refusal.contains("belongs to an earlier job"), "{case}: {refusal}");
+        harness.apply_as("ann", "job", file).unwrap();
+        harness.set("b", Condition::Normal).run(60);
+        assert_eq!((harness.tasks(), harness.state()), (tasks, JobState::Running), "{case}");
+    }
+}
+
+#[test]
+fn first_file_is_refused_if_no_subscription_is_accepted() {
     let mut harness = hiding(&["a"]);
-    let now = harness.now();
-    harness.scheduler.advance(now);
-    harness.cluster.send_inventory(Scope::Everything);
-    harness.scheduler.handle(harness.cluster.events.pop_front().unwrap(), now);
-    assert!(matches!(harness.scheduler.advance(now).discovery, Discovery::All(_)));
-    harness.run(100);
-    assert!(!harness.scheduler.server_status(&|_| true).is_checking_log);
-    assert_eq!(harness.cluster.inventory_requests.len(), 1);
+    harness.cluster.requires_role = true;
+    harness.cluster.denied_roles.insert("r".to_owned());
+    harness.run(5);
+    assert_eq!(harness.wait_for_log_check("r"), 1);
+    let refusal = harness.refusal("job", "command = 'serve'; role = 'r'").to_string();
+    assert!(refusal.contains("Not authorized"), "{refusal}");
+
+    harness.cluster.denied_roles.clear();
+    harness.wait_for_log_check("r");
+    harness.apply("command = 'serve'; role = 'r'").run(15);
+    assert_eq!(harness.state(), JobState::Running);
+}
+
+#[test]
+fn status_names_an_inventory_that_fails_beside_a_subscription() {
+    let mut harness = with_database(&["a"]);
+    harness.cluster.fails_inventory = true;
+    harness.change(Change::Restart { pull: false }).run(20);
+    assert!(harness.reason().contains("cannot read the master's inventory"), "{}", harness.reason());
 }
 
 #[test]
@@ -106,8 +169,8 @@ fn preliminary_subscription_only_declines_offers() {
 fn removal_of_the_temporary_framework_does_not_end_the_predecessors_tasks() {
     let mut harness = with_database(&["a"]);
     let tasks = harness.tasks();
-    harness.restore(Vec::new()).apply(&database(1, "path = 'data'")).run(1);
-    harness.send(Event::Error("Framework has been removed".to_owned())).run(30);
+    harness.restore(Vec::new()).send(Event::Error("Framework has been removed".to_owned())).run(5);
+    harness.apply(&database(1, "path = 'data'")).run(30);
     assert_eq!((harness.tasks(), harness.state()), (tasks, JobState::Running));
     assert_eq!(harness.cluster.frameworks_created, 1);
 }

@@ -156,6 +156,8 @@ pub(crate) struct Model {
     pub(crate) is_down: bool,
     /// The roles with which a subscription is rejected.
     pub(crate) denied_roles: BTreeSet<String>,
+    /// Whether a subscription without roles is rejected.
+    pub(crate) requires_role: bool,
     /// Whether the master's authorizer denies all launches.
     pub(crate) denies_launches: bool,
     /// The commands that have become like `unpullable`.
@@ -294,7 +296,8 @@ impl Model {
         else {
             return;
         };
-        if framework.roles.iter().any(|role| self.denied_roles.contains(role)) {
+        let lacks_role = self.requires_role && framework.roles.is_empty();
+        if lacks_role || framework.roles.iter().any(|role| self.denied_roles.contains(role)) {
             self.connection = None;
             return self.events.push_back(Event::Error("Not authorized".into()));
         }
