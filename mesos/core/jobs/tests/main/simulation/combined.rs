@@ -554,7 +554,8 @@ fn simulation_uses_every_route() {
         actions.iter().map(|action| action["title"].as_str().unwrap().trim_end_matches(" arguments")),
     );
     assert!(missing.is_superset(&["plan", "promote"].into()), "{missing:?}");
-    for seed in 0..200 {
+    // The first seeds use the rarest routes, which usually ends the search.
+    for seed in [36, 31, 11].into_iter().chain(0..200) {
         let mut simulation = Simulation::new(seed);
         combine(&mut simulation);
         missing = &missing - &simulation.updates.unwrap().operations;
