@@ -33,7 +33,7 @@ use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 use files::Stamps;
-use openssl::ssl::{SslAcceptor, SslConnector};
+use openssl::ssl::{SslAcceptor, SslContext};
 use parking_lot::Mutex;
 use revocation::Revoked;
 pub(crate) use revocation::Session;
@@ -78,7 +78,7 @@ struct Inner {
 
 struct Current {
     acceptor: SslAcceptor,
-    connector: SslConnector,
+    connector: SslContext,
     revoked: Revoked,
     /// The metadata of the files at the time they were loaded.
     stamps: Stamps,
@@ -145,7 +145,7 @@ impl Tls {
         self.with_current(|current| current.acceptor.clone())
     }
 
-    pub(crate) fn connector(&self) -> SslConnector {
+    pub(crate) fn connector(&self) -> SslContext {
         self.with_current(|current| current.connector.clone())
     }
 

@@ -5,17 +5,18 @@ use std::path::Path;
 use openssl::error::ErrorStack;
 use openssl::pkey::PKey;
 use openssl::ssl::{
-    SslAcceptor, SslConnector, SslContextBuilder, SslMethod, SslMode, SslOptions, SslSessionCacheMode,
+    SslAcceptor, SslContext, SslContextBuilder, SslMethod, SslMode, SslOptions, SslSessionCacheMode,
     SslVerifyMode, SslVersion,
 };
 use openssl::x509::X509;
-use openssl::x509::store::X509StoreBuilder;
 use openssl::x509::verify::X509VerifyFlags;
 
 use super::{Revoked, Settings, TlsError};
 
 /// The cipher list that OpenSSL requires for protocol versions that it considers too weak by default.
 const WEAK_CIPHERS: &str = "DEFAULT@SECLEVEL=0";
+
+const CLIENT_CIPHERS: &str = "DEFAULT:!aNULL:!eNULL:!MD5:!3DES:!DES:!RC4:!IDEA:!SEED:!aDSS:!SRP:!PSK";
 
 pub(super) fn acceptor(settings: &Settings, revoked: Revoked) -> Result<SslAcceptor, TlsError> {
     let mut builder = SslAcceptor::mozilla_intermediate_v5(SslMethod::tls_server()).map_err(openssl_error)?;
@@ -36,12 +37,25 @@ pub(super) fn acceptor(settings: &Settings, revoked: Revoked) -> Result<SslAccep
     Ok(builder.build())
 }
 
-pub(super) fn connector(settings: &Settings, revoked: Revoked) -> Result<SslConnector, TlsError> {
-    let mut builder = SslConnector::builder(SslMethod::tls_client()).map_err(openssl_error)?;
+pub(super) fn connector(settings: &Settings, revoked: Revoked) -> Result<SslContext, TlsError> {
+    let mut builder = client_defaults().map_err(openssl_error)?;
     common(&mut builder, settings)?;
     let verify = if settings.verify_cert { SslVerifyMode::PEER } else { SslVerifyMode::NONE };
     builder.set_verify_callback(verify, revoked.verifier());
     Ok(builder.build())
+}
+
+/// Returns the defaults of `SslConnector` without its system trust store. Parsing that takes longer than all the rest of
+/// a short program's start, and [`common`] loads it only if the settings name no authorities.
+fn client_defaults() -> Result<SslContextBuilder, ErrorStack> {
+    let mut builder = SslContextBuilder::new(SslMethod::tls_client())?;
+    builder.set_options(SslOptions::ALL - SslOptions::DONT_INSERT_EMPTY_FRAGMENTS);
+    builder.set_options(SslOptions::NO_COMPRESSION | SslOptions::NO_SSLV2 | SslOptions::NO_SSLV3);
+    builder.set_options(SslOptions::SINGLE_DH_USE | SslOptions::SINGLE_ECDH_USE);
+    builder.set_mode(SslMode::AUTO_RETRY | SslMode::RELEASE_BUFFERS);
+    builder.set_mode(SslMode::ACCEPT_MOVING_WRITE_BUFFER | SslMode::ENABLE_PARTIAL_WRITE);
+    builder.set_cipher_list(CLIENT_CIPHERS)?;
+    Ok(builder)
 }
 
 fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), TlsError> {
@@ -66,9 +80,7 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
             crate::os::add_root_certificates(builder);
         }
         (file, directory) => {
-            // A connector starts with the system trust store, whose CAs issue certificates to any domain
-            // owner.
-            builder.set_cert_store(X509StoreBuilder::new().map_err(openssl_error)?.build());
+            // The system trust store stays out, because its CAs issue certificates to any domain owner.
             if let Some(file) = file {
                 trust(builder, file)?;
             }
@@ -145,4 +157,51 @@ fn setting(name: &str, value: &str, error: &ErrorStack) -> TlsError {
 
 fn openssl_error(error: ErrorStack) -> TlsError {
     TlsError::OpenSsl(error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{self, Read, Write};
+
+    use openssl::ssl::{Ssl, SslConnector, SslStream};
+
+    use super::*;
+
+    /// A connection to a server that never responds.
+    struct Recorder(Vec<u8>);
+
+    impl Read for Recorder {
+        fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
+            Err(io::ErrorKind::WouldBlock.into())
+        }
+    }
+
+    impl Write for Recorder {
+        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+            self.0.write(bytes)
+        }
+
+        fn flush(&mut self) -> io::Result<()> {
+            Ok(())
+        }
+    }
+
+    /// Returns the cipher suites of the ClientHello.
+    fn offered_ciphers(context: &SslContext) -> Vec<u8> {
+        let mut stream = SslStream::new(Ssl::new(context).unwrap(), Recorder(Vec::new())).unwrap();
+        stream.connect().unwrap_err();
+        // The session ID follows the record header, the message header, the version and the random bytes.
+        let session = &stream.get_ref().0[5 + 4 + 2 + 32..];
+        let ciphers = &session[1 + usize::from(session[0])..];
+        ciphers[2..][..usize::from(u16::from_be_bytes([ciphers[0], ciphers[1]]))].to_vec()
+    }
+
+    #[test]
+    fn client_defaults_are_those_of_the_openssl_crate() {
+        let mut own = client_defaults().unwrap();
+        let mut reference = SslConnector::builder(SslMethod::tls_client()).unwrap();
+        assert_eq!(own.options(), reference.options());
+        assert_eq!(own.set_mode(SslMode::empty()), reference.set_mode(SslMode::empty()));
+        assert_eq!(offered_ciphers(&own.build()), offered_ciphers(&reference.build().into_context()));
+    }
 }

@@ -126,8 +126,7 @@ impl Session {
     /// reconnect before the old one is revoked.
     pub(crate) async fn outdated(&self) {
         let renews = self.tls.settings().revoked_file.is_some();
-        let is_replaced =
-            |current: &Current| current.connector.context().certificate() != self.own.as_deref();
+        let is_replaced = |current: &Current| current.connector.certificate() != self.own.as_deref();
         self.until(|current| self.is_revoked(current) || renews && is_replaced(current)).await;
     }
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 use openssl::nid::Nid;
 use openssl::ssl::{self, Ssl, SslRef};
 use openssl::x509::X509Ref;
+use openssl::x509::verify::X509CheckFlags;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_openssl::SslStream;
@@ -78,16 +79,35 @@ impl Tls {
     /// Returns the session for a handshake with `host`, and the identity that its certificate must match: its
     /// name or, if `by_address` is set, its address.
     pub(crate) async fn to_host(&self, host: &str, by_address: bool) -> io::Result<(Ssl, Subject)> {
-        let configuration = self.connector().configure()?;
         let verifies = self.settings().verify_cert;
         match host.parse::<IpAddr>() {
-            Ok(ip) if verifies && by_address => {
-                Ok((configuration.verify_hostname(false).into_ssl(host)?, Subject::Address(ip)))
-            }
+            Ok(ip) if verifies && by_address => Ok((self.session(host)?, Subject::Address(ip))),
             // Nodes are identified by address, but certificates are issued for names.
-            Ok(ip) if verifies => Ok((configuration.into_ssl(&name_of(ip).await)?, Subject::Checked)),
-            _ => Ok((configuration.verify_hostname(verifies).into_ssl(host)?, Subject::Checked)),
+            Ok(ip) if verifies => Ok((self.verifying_session(&name_of(ip).await)?, Subject::Checked)),
+            _ if verifies => Ok((self.verifying_session(host)?, Subject::Checked)),
+            _ => Ok((self.session(host)?, Subject::Checked)),
         }
+    }
+
+    /// Returns a client session that announces a host name. SNI does not allow an address.
+    fn session(&self, host: &str) -> io::Result<Ssl> {
+        let mut ssl = Ssl::new(&self.connector())?;
+        if host.parse::<IpAddr>().is_err() {
+            ssl.set_hostname(host)?;
+        }
+        Ok(ssl)
+    }
+
+    /// Like [`session`](Self::session), and its handshake fails unless the certificate is for `host`.
+    fn verifying_session(&self, host: &str) -> io::Result<Ssl> {
+        let mut ssl = self.session(host)?;
+        let expected = ssl.param_mut();
+        expected.set_hostflags(X509CheckFlags::NO_PARTIAL_WILDCARDS);
+        match host.parse() {
+            Ok(address) => expected.set_ip(address)?,
+            Err(_) => expected.set_host(host)?,
+        }
+        Ok(ssl)
     }
 }
 

@@ -225,6 +225,24 @@ async fn client_accepts_a_certificate_for_the_address_or_its_name() {
 }
 
 #[tokio::test]
+async fn name_in_a_url_must_match_the_certificate_if_verification_is_on() {
+    let dir = tempfile::tempdir().unwrap();
+    let ours = Authority::new(dir.path(), "ours");
+    ours.issue("client", LOCALHOST);
+    for (dns, verify_cert, expected) in
+        [("localhost", true, true), ("elsewhere", true, false), ("elsewhere", false, true)]
+    {
+        let mut settings = ours.settings("client");
+        settings.verify_cert = verify_cert;
+        let peer = Peer::start(Some(ours.node(Subject { dns, ..LOCALHOST })), None).await;
+        let url = format!("https://localhost:{}/", peer.node.address().port());
+        let response = client(settings).request(Method::GET, &url, HeaderMap::new(), "").await;
+        assert_eq!(response.is_ok(), expected, "{dns}, {verify_cert}: {:?}", response.err());
+        peer.node.shutdown().await;
+    }
+}
+
+#[tokio::test]
 async fn require_cert_rejects_clients_without_a_valid_certificate() {
     let dir = tempfile::tempdir().unwrap();
     let (ours, other) = (Authority::new(dir.path(), "ours"), Authority::new(dir.path(), "other"));
