@@ -298,8 +298,12 @@ impl Api {
         let volumes = volumes(&request)?;
         let change = Change::Apply { spec: Arc::new(spec.clone()), volumes };
         self.server.read_agents_for(spec.name.clone(), change).await;
-        let plan = self.read(&request, CHANGE, move |jobs, allowed, _| jobs.plan(&spec, volumes, allowed));
-        respond(&request, plan.await?)
+        let plan = move |jobs: &Scheduler, allowed: Permission<'_>, _| jobs.plan(&spec, volumes, allowed);
+        let mut planned = self.read(&request, CHANGE, plan.clone()).await?;
+        if awaits_log_check(&planned) && self.server.retry_log_check().await {
+            planned = self.read(&request, CHANGE, plan).await?;
+        }
+        respond(&request, planned)
     }
 
     async fn apply(self, request: Request) -> Outcome {
@@ -325,7 +329,13 @@ impl Api {
         let audit = Audit::new(request, "CHANGE_JOB", format!("job {name}: {action}"));
         let author = request.principal.as_ref().and_then(|principal| principal.value.clone());
         let attempt = |test| self.server.change_by(author.clone(), name.clone(), change.clone(), test);
-        let changed = async { respond(request, permissions.run(attempt).await?) };
+        let changed = async {
+            let mut changed = permissions.run(attempt).await?;
+            if awaits_log_check(&changed) && self.server.retry_log_check().await {
+                changed = permissions.run(attempt).await?;
+            }
+            respond(request, changed)
+        };
         audit.of(changed).await
     }
 
@@ -376,6 +386,11 @@ fn parameter(request: &Request, name: &str) -> String {
 fn number_in_query<T: std::str::FromStr>(request: &Request, name: &str) -> Result<Option<T>, Response> {
     let number = request.query.get(name).map(str::parse).transpose();
     number.map_err(|_| error(ErrorCode::InvalidRequest, format!("{name}: expected a number")))
+}
+
+/// Returns whether a request may succeed once the master responds, as it soon does when a whole cluster starts.
+fn awaits_log_check<T>(outcome: &Result<T, Rejection>) -> bool {
+    matches!(outcome, Err(Rejection::Invalid(Error::LogNotChecked(_))))
 }
 
 fn job_file(request: &Request) -> Result<Spec, Response> {

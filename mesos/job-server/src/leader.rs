@@ -16,8 +16,10 @@ use crate::process::ServerProcess;
 pub(crate) enum Condition {
     /// A list of agents from this time or later.
     AgentsSince(Time),
-    /// The comparison of the log with the master, for a job file with this role.
-    LogCheck { role: String },
+    /// The comparison of the log with the master, or its failure for a job file with this role.
+    LogCheckSettled { role: String },
+    /// That comparison.
+    LogChecked,
 }
 
 pub(crate) struct Leader {
@@ -76,7 +78,8 @@ impl Leader {
     pub(crate) fn resume_requests(&mut self) {
         let met = self.suspended_requests.extract_if(.., |(condition, _)| match condition {
             Condition::AgentsSince(time) => self.scheduler.has_agents_since(*time),
-            Condition::LogCheck { role } => self.scheduler.is_log_check_settled(role),
+            Condition::LogCheckSettled { role } => self.scheduler.is_log_check_settled(role),
+            Condition::LogChecked => !self.scheduler.may_lack_tasks(),
         });
         met.for_each(|(_, promise)| promise.set(()));
     }

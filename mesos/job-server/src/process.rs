@@ -9,7 +9,9 @@ use std::time::Duration;
 use libprocess::{Context, Future, Process, Promise};
 use mesos_coordination::MasterContender;
 use mesos_jobs::view::AgentWait;
-use mesos_jobs::{Change, Discovery, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler};
+use mesos_jobs::{
+    Change, Discovery, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler, Spec,
+};
 use stout::Time;
 use tracing::{error, info, warn};
 
@@ -159,17 +161,21 @@ impl ServerProcess {
     }
 
     /// Returns a future that ends when the model has compared its log with the master, or has tried to.
-    pub(crate) fn check_log(
-        &mut self,
-        cx: &mut Context<Self>,
-        timeout: Duration,
-        role: String,
-    ) -> Future<()> {
+    pub(crate) fn check_log(&mut self, cx: &mut Context<Self>, timeout: Duration, spec: &Spec) -> Future<()> {
         let Role::Leader(leader) = &mut self.role else { return Future::ready(()) };
-        if !leader.scheduler.request_log_check(&role) || leader.scheduler.is_log_check_settled(&role) {
+        if !leader.scheduler.request_log_check(spec) || leader.scheduler.is_log_check_settled(&spec.role) {
             return Future::ready(());
         }
-        leader.wait_for(Condition::LogCheck { role }, timeout, cx)
+        leader.wait_for(Condition::LogCheckSettled { role: spec.role.clone() }, timeout, cx)
+    }
+
+    /// Like [`check_log`](Self::check_log), but outlasts an outage of the master.
+    pub(crate) fn retry_log_check(&mut self, cx: &mut Context<Self>, timeout: Duration) -> Future<()> {
+        let Role::Leader(leader) = &mut self.role else { return Future::ready(()) };
+        if !leader.scheduler.may_lack_tasks() || !leader.scheduler.retry_log_check(timeout, cx.now()) {
+            return Future::ready(());
+        }
+        leader.wait_for(Condition::LogChecked, timeout, cx)
     }
 
     pub(crate) fn end_wait_for_drain_lock(&mut self, requested_at: Time) {

@@ -46,7 +46,7 @@ pub(crate) fn reject(request: &Request, rejection: Rejection) -> Response {
                 Error::NotFound(_) => ErrorCode::JobNotFound,
                 Error::Forbidden { .. } => ErrorCode::Forbidden,
                 Error::VolumeChange(_) => ErrorCode::VolumeChange,
-                Error::Invalid(_) => ErrorCode::InvalidRequest,
+                Error::Invalid(_) | Error::LogNotChecked(_) => ErrorCode::InvalidRequest,
                 Error::Field(problem) => return invalid_field(&problem),
             };
             error(code, invalid.to_string())

@@ -148,13 +148,19 @@ impl Server {
     /// Returns when the leader knows the agents and their tasks well enough to judge a change, or has tried to.
     pub(crate) async fn read_agents_for(&self, name: String, change: Change) {
         if let Change::Apply { spec, .. } = &change {
-            let role = spec.role.clone();
+            let spec = Arc::clone(spec);
             let _ =
-                self.pid.ask_future(move |server, cx| server.check_log(cx, LOG_CHECK_TIMEOUT, role)).await;
+                self.pid.ask_future(move |server, cx| server.check_log(cx, LOG_CHECK_TIMEOUT, &spec)).await;
         }
         let request = move |jobs: &mut Scheduler, now| jobs.request_agents_for(&name, &change, now);
         // If the leader stops meanwhile, the change says so.
         let _ = self.pid.ask_future(move |server, cx| server.read_agents(cx, AGENTS_TIMEOUT, request)).await;
+    }
+
+    /// Waits for the leader to compare its log with the master, and returns whether it has.
+    pub(crate) async fn retry_log_check(&self) -> bool {
+        let _ = self.pid.ask_future(|server, cx| server.retry_log_check(cx, LOG_CHECK_TIMEOUT)).await;
+        self.read(|jobs, _| Ok(!jobs.may_lack_tasks())).await.unwrap_or(false)
     }
 
     /// Returns when the leader knows whether a drain holds the master's lock, or has tried to find out.

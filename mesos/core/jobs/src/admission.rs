@@ -89,8 +89,9 @@ impl Scheduler {
         allowed: Permission<'_>,
     ) -> Result<Arc<Spec>, Error> {
         if let Change::Apply { spec, volumes } = change {
+            let keeps_count = spec.keep_count;
             let spec = self.complete_file(name, spec, allowed)?;
-            self.check_log_is_comparable(&spec.role)?;
+            self.check_lost_log(&spec, keeps_count, allowed)?;
             self.check_owner(&spec, allowed)?;
             self.check_definition(&spec, *volumes, None, allowed)?;
             return Ok(spec);

@@ -22,6 +22,9 @@ pub enum Error {
     /// A field of the job file conflicts with other jobs.
     #[error("{0}")]
     Field(Problem),
+    /// The verdict needs the master's inventory, which the server has not read yet. Another attempt may succeed.
+    #[error("{0}")]
+    LogNotChecked(String),
     /// The request is impossible.
     #[error("{0}")]
     Invalid(String),

@@ -232,6 +232,10 @@ impl Inventory {
         Some(sent)
     }
 
+    pub(crate) fn has_request_from_before(&self, time: Time) -> bool {
+        self.in_flight.is_some_and(|sent| sent.at < time)
+    }
+
     pub(crate) fn cancel_request(&mut self) {
         self.is_cancelled = self.in_flight.is_some();
     }
@@ -477,7 +481,12 @@ impl Inventory {
     }
 
     pub(crate) fn may_lack_inherited_volumes(&self) -> bool {
-        self.is_log_incomplete && !self.are_absent_agents_given_up && self.has_expected_agents()
+        self.may_find_inherited() && self.has_expected_agents()
+    }
+
+    /// Returns whether an absent agent counts as a possible holder of tasks and volumes that the log has lost.
+    pub(crate) fn may_find_inherited(&self) -> bool {
+        self.is_log_incomplete && !self.are_absent_agents_given_up
     }
 
     pub(crate) fn agent(&self, id: &str) -> Option<&KnownAgent> {

@@ -107,7 +107,10 @@ impl Scheduler {
             return Some(event);
         }
         match event {
-            Event::Subscribed(_) => self.inventory.forget_error(),
+            Event::Subscribed(_) => {
+                self.subscription.forget_error();
+                self.inventory.forget_error();
+            }
             Event::Offers(offers) => self.decline(offers),
             Event::Error(error) => return self.lose_preliminary_connection(error, now),
             // The real subscription receives unacknowledged updates and inverse offers again.

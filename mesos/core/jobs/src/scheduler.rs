@@ -136,6 +136,10 @@ pub struct Scheduler {
     pub(crate) inventory: Inventory,
     pub(crate) verification: Verification,
     pub(crate) preliminary: Preliminary,
+    /// Whether a new master still expected agents at the latest comparison.
+    pub(crate) were_agents_expected: bool,
+    /// Until when a request waits for the comparison.
+    pub(crate) log_check_deadline: Time,
     pub(crate) awaited: Awaited,
     pub(crate) purged: Purged,
     pub(crate) volume_watch: Watch,
@@ -223,6 +227,8 @@ impl Scheduler {
             inventory,
             verification: Verification::Pending,
             preliminary: Preliminary::default(),
+            were_agents_expected: false,
+            log_check_deadline: Time::EPOCH,
             reconciliation: Reconciliation::default(),
             returning_tasks: ReturningTasks::new(),
             unclaimed: BTreeMap::new(),
@@ -401,7 +407,7 @@ impl Scheduler {
         self.announce_demand(&mut step);
         offers.respond(&mut step);
         self.deliver_endpoints(&advanced, &entry, &mut step);
-        if self.should_request_inventory() {
+        if self.should_request_inventory(now) {
             self.inventory.request(&mut step);
         }
         if was_preliminary || self.preliminary.is_open() {
@@ -418,8 +424,8 @@ impl Scheduler {
     }
 
     /// Without jobs, a master that is absent, or that has rejected the subscription, is of no concern.
-    fn should_request_inventory(&self) -> bool {
-        if self.agenda.has_jobs() {
+    fn should_request_inventory(&self, now: Time) -> bool {
+        if self.agenda.has_jobs() || now < self.log_check_deadline {
             return true;
         }
         if self.inventory.needs_subscription() {
@@ -503,6 +509,11 @@ impl Scheduler {
     /// Requests a new list of agents if the verdict on a change depends on one, and returns whether it does. Wait for
     /// [`has_agents_since`](Self::has_agents_since) before the change.
     pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
+        if matches!(change, Change::Apply { .. }) && self.may_have_missed_tasks(name) {
+            self.inventory.want(Scope::Everything);
+            self.inventory.require_since(now);
+            return true;
+        }
         let job = self.state.jobs.get(name);
         let has_canaries = job.is_some_and(|job| job.header.canaries.is_some());
         let must_know_connections = job.is_some_and(|job| match change {

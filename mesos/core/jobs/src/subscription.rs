@@ -117,8 +117,11 @@ impl Subscription {
     pub(crate) fn replace_connection(&mut self) {
         if self.is_subscribing() {
             self.link = Link::default();
-            self.error = None;
         }
+    }
+
+    pub(crate) fn forget_error(&mut self) {
+        self.error = None;
     }
 
     pub(crate) fn rejected(&mut self, error: String, now: Time) {

@@ -1,24 +1,34 @@
-//! The verdict on a job file depends on the tasks of a lost log: their owner, their count and their volumes. A request
-//! therefore waits for the comparison with the master, unless the master is unavailable.
+//! The verdict on the file of a new job depends on the tasks of a lost log: their owner, their count and their volumes. A
+//! request therefore waits for the comparison with the master. While the master or an agent is absent, only a file that
+//! can do those tasks no harm is accepted.
 
+use std::time::Duration;
+
+use stout::Time;
+
+use super::Permission;
 use crate::error::Error;
 use crate::inventory::Scope;
 use crate::recovery::Verification;
 use crate::scheduler::Scheduler;
+use crate::spec::Spec;
 
 impl Scheduler {
-    fn may_lack_tasks(&self) -> bool {
-        self.verification == Verification::Pending && self.state.identity.may_be_behind()
+    /// Returns whether this leader has yet to look for tasks that the log lacks, and has reason to expect some.
+    pub fn may_lack_tasks(&self) -> bool {
+        let identity = &self.state.identity;
+        let has_lost_entries = identity.inherited_until > 0 || identity.wait.is_some();
+        self.verification == Verification::Pending && (identity.may_be_behind() || has_lost_entries)
     }
 
-    /// Hastens the comparison of the log for a job file with this role, and returns whether the verdict depends on it.
-    /// Wait for [`is_log_check_settled`](Self::is_log_check_settled) before the change.
-    pub fn request_log_check(&mut self, role: &str) -> bool {
-        if !self.may_lack_tasks() {
+    /// Hastens the comparison of the log for a job file, and returns whether the verdict depends on it. Wait for
+    /// [`is_log_check_settled`](Self::is_log_check_settled) before the change.
+    pub fn request_log_check(&mut self, spec: &Spec) -> bool {
+        if !self.may_lack_tasks() || self.state.job(&spec.name).is_some() {
             return false;
         }
-        self.preliminary.requested_role = Some(role.to_owned());
-        self.subscription.retry_role(role);
+        self.preliminary.requested_role = Some(spec.role.clone());
+        self.subscription.retry_role(&spec.role);
         if !self.agenda.has_jobs() {
             // A server without jobs does not repeat a request that has failed.
             self.inventory.forget_error();
@@ -27,24 +37,57 @@ impl Scheduler {
         true
     }
 
-    /// Returns whether the log has been compared, or cannot be at the moment.
+    /// Returns whether the log has been compared, or cannot be at the moment for a file with this role.
     pub fn is_log_check_settled(&self, role: &str) -> bool {
         let is_rejected = self.preliminary.lacks_role() && self.subscription.rejection(role).is_some();
         !self.may_lack_tasks() || self.inventory.unavailability().is_some() || is_rejected
     }
 
-    /// Rejects a file if a master that responds would not let the server look for the tasks of a lost log.
-    pub(super) fn check_log_is_comparable(&self, role: &str) -> Result<(), Error> {
-        if !self.may_lack_tasks()
-            || !self.preliminary.lacks_role()
-            || self.inventory.unavailability().is_some()
-        {
+    /// Keeps asking an unavailable master for a time, after a request has failed with [`Error::LogNotChecked`]. Returns
+    /// false if the master hangs, because that request has then waited long enough.
+    pub fn retry_log_check(&mut self, timeout: Duration, now: Time) -> bool {
+        self.log_check_deadline = self.log_check_deadline.max(now + timeout);
+        !self.inventory.has_request_from_before(now - timeout / 2)
+    }
+
+    /// Returns whether a new job's tasks may be on agents that a new master still expected at the latest comparison.
+    pub(crate) fn may_have_missed_tasks(&self, name: &str) -> bool {
+        self.were_agents_expected && self.inventory.may_find_inherited() && self.state.job(name).is_none()
+    }
+
+    /// Rejects the file of a new job if it could take over, or stop, tasks that the server has not found yet.
+    pub(super) fn check_lost_log(
+        &self,
+        spec: &Spec,
+        keeps_count: bool,
+        allowed: Permission<'_>,
+    ) -> Result<(), Error> {
+        if self.state.job(&spec.name).is_some() {
             return Ok(());
         }
-        let cause = self.subscription.rejection(role).unwrap_or("it has accepted no role yet");
-        Err(Error::Invalid(format!(
-            "role: the master hides its state until the job server subscribes with a role that it accepts, so the \
-             server cannot check for tasks of an earlier job with this name: {cause}"
-        )))
+        let Some(obstacle) = self.obstacle_to_search(spec) else { return Ok(()) };
+        let is_owner_known = !self.inherited_users(&spec.name).is_empty();
+        let may_manage_any_job = || allowed(&Spec { user: Some("root".to_owned()), ..spec.clone() });
+        if !keeps_count && (is_owner_known || may_manage_any_job()) { Ok(()) } else { Err(obstacle) }
+    }
+
+    /// Returns why the server may not know all tasks of an earlier job with this name.
+    fn obstacle_to_search(&self, spec: &Spec) -> Option<Error> {
+        let problem = "the job server cannot check the owner and the count of an earlier job with this name";
+        if !self.may_lack_tasks() {
+            let expected = || "the master still expects agents; see 'mesos agents --awaited'".to_owned();
+            let cause =
+                self.describe_wait().or_else(|| self.may_have_missed_tasks(&spec.name).then(expected))?;
+            return Some(Error::Invalid(format!("{problem} yet: {cause}")));
+        }
+        Some(match self.subscription.rejection(&spec.role).filter(|_| self.preliminary.lacks_role()) {
+            Some(cause) => Error::Invalid(format!(
+                "role: {problem}, because the master hides its state and has rejected this role: {cause}"
+            )),
+            None => Error::LogNotChecked(format!(
+                "{problem}; try again when it has read the master's inventory: {}",
+                self.disconnection_cause()
+            )),
+        })
     }
 }

@@ -6,7 +6,7 @@ use mesos_resources::Resources;
 use mesos_task_options::TaskOptions;
 use mesos_task_options::messages::{Report, Service};
 
-use crate::harness::{Harness, named_spec};
+use crate::harness::Harness;
 use crate::images::variables;
 
 const BACKEND: &str = "command = 'db'; ports.sql = 0";
@@ -126,9 +126,7 @@ fn another_team_can_neither_use_the_endpoints_nor_share_the_dns_name() {
     let mut harness = large_cluster();
     harness.apply_named("db", BACKEND);
     for (name, lines) in [("web", user_of("db", "SIGHUP")), ("DB", BACKEND.to_owned())] {
-        let change = Change::apply(named_spec(name, &format!("user = 'ann'; {lines}")));
-        let outcome =
-            harness.scheduler.change(name, change, &|it| it.user.as_deref() == Some("ann"), harness.now());
+        let outcome = harness.apply_as("ann", name, &lines);
         assert!(matches!(outcome, Err(Error::Field(_))), "{name}: {outcome:?}");
     }
 }

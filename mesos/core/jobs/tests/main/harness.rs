@@ -9,7 +9,9 @@ pub(crate) use master::{Condition, Model, Observation};
 use mesos_api::v1::{FrameworkInfo, Label, Labels, TaskInfo, TaskState};
 use mesos_discovery::{Directory, Update};
 use mesos_jobs::view::{JobState, Status, Summary};
-use mesos_jobs::{Change, Discovery, Effect, Error, Event, FRAMEWORK_LABEL, Scheduler, Spec, State};
+use mesos_jobs::{
+    Change, Discovery, Effect, Error, Event, FRAMEWORK_LABEL, Permission, Scheduler, Spec, State,
+};
 use stout::Time;
 
 /// More steps than this in one instant are a busy loop.
@@ -73,17 +75,29 @@ impl Harness {
     }
 
     pub(crate) fn try_change(&mut self, name: &str, change: Change) -> Result<(), Error> {
-        self.due = self.now();
-        self.scheduler.change(name, change, &|_| true, self.cluster.now).map(drop)
+        self.submit(name, change, &|_| true)
+    }
+
+    fn submit(&mut self, name: &str, change: Change, allowed: Permission<'_>) -> Result<(), Error> {
+        let now = self.now();
+        self.request(|it| it.wake().scheduler.change(name, change.clone(), allowed, now).map(drop))
+    }
+
+    /// Like the server, tries again if the verdict needs a response that the master can give at once.
+    pub(crate) fn request<T>(&mut self, attempt: impl Fn(&mut Self) -> Result<T, Error>) -> Result<T, Error> {
+        match attempt(self) {
+            Err(Error::LogNotChecked(_)) => {
+                self.wake().settle(&mut |_, _| {});
+                attempt(self)
+            }
+            outcome => outcome,
+        }
     }
 
     /// Applies a job as a member of the team that has this user.
     pub(crate) fn apply_as(&mut self, user: &str, name: &str, lines: &str) -> Result<(), Error> {
-        self.due = self.now();
         let change = Change::apply(named_spec(name, &format!("user = '{user}'; {lines}")));
-        self.scheduler
-            .change(name, change, &|spec| spec.user.as_deref() == Some(user), self.cluster.now)
-            .map(drop)
+        self.submit(name, change, &|spec| spec.user.as_deref() == Some(user))
     }
 
     pub(crate) fn status(&self) -> Status {
@@ -143,6 +157,12 @@ impl Harness {
         self
     }
 
+    /// Makes the next tick advance the scheduler.
+    pub(crate) fn wake(&mut self) -> &mut Self {
+        self.due = self.now();
+        self
+    }
+
     /// Does what the server does before a change.
     pub(crate) fn prepare_change(&mut self, change: &Change) -> &mut Self {
         self.due = self.now();
@@ -153,7 +173,7 @@ impl Harness {
     /// Does what the server does before it judges a file with this role, and returns how many seconds that has taken.
     pub(crate) fn wait_for_log_check(&mut self, role: &str) -> u64 {
         self.due = self.now();
-        self.scheduler.request_log_check(role);
+        self.scheduler.request_log_check(&spec(&format!("command = 'serve'; role = '{role}'")));
         let mut seconds = 0;
         while !self.scheduler.is_log_check_settled(role) {
             assert!(seconds < 20, "the comparison does not end");

@@ -12,6 +12,7 @@ mod healthy_tasks;
 mod images;
 mod late_agents;
 mod launch_outages;
+mod lost_log;
 mod moves;
 mod observation;
 mod owners;

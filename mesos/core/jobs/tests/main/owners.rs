@@ -76,9 +76,10 @@ fn role_with_a_limit_leaves_room_on_the_server() {
             "role = '{role}'; kind = 'scheduled'; schedule.cron = '0 0 1 6 *'; command = 'a'; count = {count}"
         )
     };
-    let error = harness.apply_as("ann", "large", &yearly("r", 99_999)).unwrap_err();
-    assert!(error.to_string().contains("the master has not responded yet"), "{error}");
     harness.apply_as("ann", "small", "role = 'r'; command = 'a'; count = 2").unwrap();
+    harness.run(1);
+    let error = harness.fail_over(0).apply_as("ann", "large", &yearly("r", 99_998)).unwrap_err();
+    assert!(error.to_string().contains("the master has not responded yet"), "{error}");
     harness.run(15);
     let error = harness.apply_as("ann", "large", &yearly("r/sub", 49_999)).unwrap_err();
     assert!(error.to_string().contains("at most 50000 instances"), "{error}");

@@ -62,40 +62,13 @@ fn records_of_a_lost_log_are_not_replaced_by_an_empty_set() {
 }
 
 #[test]
-fn first_file_after_a_lost_log_is_judged_by_the_running_tasks() {
-    let obstacles: [fn(&mut Harness); 4] = [
-        |harness| harness.cluster.hides_state = true,
-        |harness| (harness.cluster.hides_state, harness.cluster.requires_role) = (true, true),
-        |harness| harness.cluster.is_down = true,
-        |harness| _ = harness.set("b", Condition::Absent),
-    ];
-    for (case, obstacle) in obstacles.iter().enumerate() {
-        let file = "command = 'serve'; role = 'r'; keep_count = true";
-        let mut harness = Harness::new(&["a", "b"]);
-        harness.set("b", Condition::Deactivated).apply_as("ann", "job", file).unwrap();
-        harness.change(Change::Scale { count: 3 }).run(15);
-        let tasks = harness.tasks();
-        obstacle(&mut harness);
-        harness.restore(Vec::new());
-        harness.cluster.is_down = false;
-
-        harness.wait_for_log_check("r");
-        let refusal = harness.apply_as("bob", "job", file).unwrap_err().to_string();
-        assert!(refusal.contains("belongs to an earlier job"), "{case}: {refusal}");
-        harness.apply_as("ann", "job", file).unwrap();
-        harness.set("b", Condition::Normal).run(60);
-        assert_eq!((harness.tasks(), harness.state()), (tasks, JobState::Running), "{case}");
-    }
-}
-
-#[test]
 fn first_file_is_refused_if_no_subscription_is_accepted() {
     let mut harness = hiding(&["a"]);
     harness.cluster.requires_role = true;
     harness.cluster.denied_roles.insert("r".to_owned());
     harness.run(5);
     assert_eq!(harness.wait_for_log_check("r"), 1);
-    let refusal = harness.refusal("job", "command = 'serve'; role = 'r'").to_string();
+    let refusal = harness.apply_as("ann", "job", "command = 'serve'; role = 'r'").unwrap_err().to_string();
     assert!(refusal.contains("Not authorized"), "{refusal}");
 
     harness.cluster.denied_roles.clear();

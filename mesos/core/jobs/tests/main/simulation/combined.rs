@@ -139,7 +139,8 @@ impl Operator<'_> {
                 .any(|row| row.task_id.is_some() && row.state != mesos_jobs::view::InstanceState::Unreachable)
         });
         let is_new = self.files.get(job).is_none_or(|(_, latest)| *latest != release);
-        let plan = self.simulation.harness.scheduler.plan(&spec, Volumes::MustStay, &|_| true);
+        let plan =
+            self.simulation.harness.request(|it| it.scheduler.plan(&spec, Volumes::MustStay, &|_| true));
         let is_accepted = self.change(job, Change::apply(spec.clone()), &text.replace('\n', "; "));
         assert_eq!(plan.is_ok(), is_accepted, "the plan differs from the change");
         self.rules().operations.insert("plan");

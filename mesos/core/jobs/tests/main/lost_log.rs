@@ -1,0 +1,130 @@
+//! The verdict on a job file before the server has found the tasks of a lost log.
+
+use std::time::Duration;
+
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, Error};
+
+use crate::harness::{Condition, Harness, spec};
+
+const TIMEOUT: Duration = Duration::from_secs(20);
+const FILE: &str = "command = 'serve'; role = 'r'";
+const KEEPS_COUNT: &str = "command = 'serve'; role = 'r'; keep_count = true";
+
+/// Returns a cluster whose job has been scaled to three tasks on `a`.
+fn scaled() -> Harness {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.set("b", Condition::Deactivated).run(1);
+    harness.apply_as("ann", "job", KEEPS_COUNT).unwrap();
+    harness.change(Change::Scale { count: 3 }).run(15);
+    harness
+}
+
+fn assert_is_protected(harness: &mut Harness, case: &str) {
+    let tasks = harness.tasks();
+    let refusal = harness.apply_as("bob", "job", FILE).unwrap_err().to_string();
+    assert!(refusal.contains("belongs to an earlier job"), "{case}: {refusal}");
+    harness.apply_as("ann", "job", KEEPS_COUNT).unwrap();
+    harness.run(60);
+    assert_eq!((harness.tasks(), harness.state()), (tasks, JobState::Running), "{case}");
+}
+
+#[test]
+fn first_file_of_each_leader_is_judged_by_the_running_tasks() {
+    for hides_state in [false, true] {
+        for (requires_role, was_down) in [(false, false), (false, true), (true, false), (true, true)] {
+            for leaders in [1, 2] {
+                let mut harness = scaled();
+                harness.cluster.hides_state = hides_state;
+                harness.cluster.requires_role = requires_role;
+                harness.log.clear();
+                for _ in 0..leaders {
+                    harness.cluster.is_down = was_down;
+                    harness.fail_over(1).run(3);
+                    harness.cluster.is_down = false;
+                    harness.wait_for_log_check("r");
+                }
+                assert_is_protected(
+                    &mut harness,
+                    &format!("{hides_state}, {requires_role}, {was_down}, {leaders}"),
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn file_that_could_harm_those_tasks_waits_for_the_master() {
+    for hides_state in [false, true] {
+        let mut harness = scaled();
+        harness.cluster.hides_state = hides_state;
+        harness.cluster.is_down = true;
+        harness.restore(Vec::new()).wait_for_log_check("r");
+        assert!(matches!(harness.refusal("job", KEEPS_COUNT), Error::LogNotChecked(_)));
+        assert!(matches!(harness.apply_as("bob", "job", FILE), Err(Error::LogNotChecked(_))));
+
+        assert!(harness.scheduler.retry_log_check(TIMEOUT, harness.now()));
+        harness.wake().run(5);
+        harness.cluster.is_down = false;
+        harness.run(2);
+        assert_is_protected(&mut harness, &hides_state.to_string());
+    }
+}
+
+#[test]
+fn administrator_can_apply_a_file_before_the_first_master_starts() {
+    let mut harness = Harness::new(&["a"]);
+    harness.cluster.is_down = true;
+    harness.wait_for_log_check("r");
+    harness.apply(FILE).run(5);
+    harness.cluster.is_down = false;
+    harness.run(20);
+    assert_eq!(harness.state(), JobState::Running);
+}
+
+#[test]
+fn request_does_not_wait_twice_for_a_master_that_hangs() {
+    let mut harness = Harness::new(&["a"]);
+    harness.cluster.ignores_inventory = true;
+    harness.run(TIMEOUT.as_secs());
+    assert!(!harness.scheduler.retry_log_check(TIMEOUT, harness.now()));
+}
+
+fn assert_is_refused_until_the_return_of_a(harness: &mut Harness, case: &str) {
+    harness.wait_for_log_check("r");
+    for (user, file) in [("ann", KEEPS_COUNT), ("bob", FILE)] {
+        let refusal = harness.apply_as(user, "job", file).unwrap_err().to_string();
+        assert!(refusal.contains("cannot check the owner and the count"), "{case}: {refusal}");
+    }
+    harness.set("a", Condition::Normal).prepare_change(&Change::apply(spec(FILE))).run(3);
+    assert_is_protected(harness, case);
+}
+
+#[test]
+fn file_that_could_harm_tasks_on_an_awaited_agent_is_refused() {
+    for is_framework_hidden in [false, true] {
+        let mut harness = scaled();
+        harness.cluster.fail_over();
+        harness.cluster.is_framework_hidden = is_framework_hidden;
+        harness.set("a", Condition::Absent).restore(Vec::new()).run(20);
+        harness.cluster.is_framework_hidden = false;
+        assert_is_refused_until_the_return_of_a(&mut harness, &is_framework_hidden.to_string());
+    }
+}
+
+#[test]
+fn later_leader_refuses_such_a_file_while_its_master_expects_agents() {
+    let mut harness = scaled();
+    harness.restore(Vec::new()).run(5);
+    harness.cluster.fail_over();
+    harness.set("a", Condition::Absent).fail_over(1);
+    assert_is_refused_until_the_return_of_a(&mut harness, "later leader");
+}
+
+#[test]
+fn owner_of_a_running_task_can_apply_its_file_while_an_agent_is_awaited() {
+    let mut harness = scaled();
+    harness.set("b", Condition::Absent).restore(Vec::new()).wait_for_log_check("r");
+    harness.apply_as("ann", "job", KEEPS_COUNT).unwrap_err();
+    harness.apply_as("ann", "job", &format!("{FILE}; count = 3")).unwrap();
+}
