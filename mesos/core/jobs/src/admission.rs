@@ -198,8 +198,8 @@ impl Scheduler {
         if let Some(job) = self.state.job(name) {
             return Some(job.spec().count);
         }
-        let live = self.unclaimed.get(name)?.values().filter(|found| found.is_live());
-        live.map(|found| found.key.index + 1).max()
+        let running = self.unclaimed.get(name)?.values().filter(|found| found.may_be_running());
+        running.map(|found| found.key.index + 1).max()
     }
 
     /// Rejects a definition with which an instance would not find the data that it has.

@@ -100,6 +100,11 @@ impl Found {
     pub(crate) fn is_live(&self) -> bool {
         Presence::of(&self.status) == Presence::Live
     }
+
+    /// Returns whether it is live, or unreachable.
+    pub(crate) fn may_be_running(&self) -> bool {
+        Presence::of(&self.status) != Presence::Terminated
+    }
 }
 
 fn ports(info: &v1::Task) -> BTreeMap<String, u16> {

@@ -481,12 +481,11 @@ impl Inventory {
     }
 
     pub(crate) fn may_lack_inherited_volumes(&self) -> bool {
-        self.may_find_inherited() && self.has_expected_agents()
+        self.is_log_incomplete && !self.are_absent_agents_given_up && self.has_expected_agents()
     }
 
-    /// Returns whether an absent agent counts as a possible holder of tasks and volumes that the log has lost.
-    pub(crate) fn may_find_inherited(&self) -> bool {
-        self.is_log_incomplete && !self.are_absent_agents_given_up
+    pub(crate) fn has_given_up_absent_agents(&self) -> bool {
+        self.are_absent_agents_given_up
     }
 
     pub(crate) fn agent(&self, id: &str) -> Option<&KnownAgent> {

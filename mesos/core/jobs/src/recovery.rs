@@ -177,7 +177,7 @@ impl Scheduler {
             self.skip_unverified_serials(now);
         }
         self.verification = Verification::Done;
-        self.were_agents_expected = self.inventory.has_expected_agents();
+        self.were_agents_absent = self.misses_agents();
         self.must_publish_all = true;
     }
 

@@ -136,8 +136,8 @@ pub struct Scheduler {
     pub(crate) inventory: Inventory,
     pub(crate) verification: Verification,
     pub(crate) preliminary: Preliminary,
-    /// Whether a new master still expected agents at the latest comparison.
-    pub(crate) were_agents_expected: bool,
+    /// Whether agents that may return were absent at the latest comparison.
+    pub(crate) were_agents_absent: bool,
     /// Until when a request waits for the comparison.
     pub(crate) log_check_deadline: Time,
     pub(crate) awaited: Awaited,
@@ -227,7 +227,7 @@ impl Scheduler {
             inventory,
             verification: Verification::Pending,
             preliminary: Preliminary::default(),
-            were_agents_expected: false,
+            were_agents_absent: false,
             log_check_deadline: Time::EPOCH,
             reconciliation: Reconciliation::default(),
             returning_tasks: ReturningTasks::new(),
@@ -387,6 +387,7 @@ impl Scheduler {
     /// Makes all decisions that are due. Its cost is proportional to the affected jobs, so batch the events.
     pub fn advance(&mut self, now: Time) -> Output {
         self.claim_tasks(now);
+        self.remember_unclaimed_tasks();
         self.handle_delayed_updates(now);
         let mut step = Step { now, due: Time::MAX, ..take(&mut self.step) };
         step.is_log_verified = self.verification == Verification::Done;
@@ -509,7 +510,8 @@ impl Scheduler {
     /// Requests a new list of agents if the verdict on a change depends on one, and returns whether it does. Wait for
     /// [`has_agents_since`](Self::has_agents_since) before the change.
     pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
-        if matches!(change, Change::Apply { .. }) && self.may_have_missed_tasks(name) {
+        let is_new_job = matches!(change, Change::Apply { .. }) && self.state.job(name).is_none();
+        if is_new_job && self.may_have_missed_tasks() {
             self.inventory.want(Scope::Everything);
             self.inventory.require_since(now);
             return true;

@@ -48,6 +48,9 @@ pub(crate) struct Identity {
     /// of them may yet show the framework of a lost log.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) given_up_agents: BTreeSet<String>,
+    /// Whether tasks of lost entries may be running whose jobs have not been applied again.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) has_unclaimed_tasks: bool,
 }
 
 impl Identity {

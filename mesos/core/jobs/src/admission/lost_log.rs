@@ -7,6 +7,7 @@ use std::time::Duration;
 use stout::Time;
 
 use super::Permission;
+use crate::adoption::Found;
 use crate::error::Error;
 use crate::inventory::Scope;
 use crate::recovery::Verification;
@@ -17,8 +18,8 @@ impl Scheduler {
     /// Returns whether this leader has yet to look for tasks that the log lacks, and has reason to expect some.
     pub fn may_lack_tasks(&self) -> bool {
         let identity = &self.state.identity;
-        let has_lost_entries = identity.inherited_until > 0 || identity.wait.is_some();
-        self.verification == Verification::Pending && (identity.may_be_behind() || has_lost_entries)
+        let is_recovering = identity.has_unclaimed_tasks || identity.wait.is_some();
+        self.verification == Verification::Pending && (identity.may_be_behind() || is_recovering)
     }
 
     /// Hastens the comparison of the log for a job file, and returns whether the verdict depends on it. Wait for
@@ -50,9 +51,20 @@ impl Scheduler {
         !self.inventory.has_request_from_before(now - timeout / 2)
     }
 
-    /// Returns whether a new job's tasks may be on agents that a new master still expected at the latest comparison.
-    pub(crate) fn may_have_missed_tasks(&self, name: &str) -> bool {
-        self.were_agents_expected && self.inventory.may_find_inherited() && self.state.job(name).is_none()
+    /// Records for later leaders whether jobs remain to be applied, because their master may not know those tasks.
+    pub(crate) fn remember_unclaimed_tasks(&mut self) {
+        if self.verification == Verification::Done {
+            let mut known = self.unclaimed.values().flat_map(|tasks| tasks.values());
+            self.state.identity.has_unclaimed_tasks =
+                known.any(Found::may_be_running) || self.may_have_missed_tasks();
+        }
+    }
+
+    /// Returns whether unclaimed tasks may be on agents that were absent at the latest comparison.
+    pub(crate) fn may_have_missed_tasks(&self) -> bool {
+        self.state.identity.has_unclaimed_tasks
+            && self.were_agents_absent
+            && !self.inventory.has_given_up_absent_agents()
     }
 
     /// Rejects the file of a new job if it could take over, or stop, tasks that the server has not found yet.
@@ -75,10 +87,13 @@ impl Scheduler {
     fn obstacle_to_search(&self, spec: &Spec) -> Option<Error> {
         let problem = "the job server cannot check the owner and the count of an earlier job with this name";
         if !self.may_lack_tasks() {
-            let expected = || "the master still expects agents; see 'mesos agents --awaited'".to_owned();
-            let cause =
-                self.describe_wait().or_else(|| self.may_have_missed_tasks(&spec.name).then(expected))?;
-            return Some(Error::Invalid(format!("{problem} yet: {cause}")));
+            let misses_agents = self.agent_wait().is_some() || self.may_have_missed_tasks();
+            return misses_agents.then(|| {
+                Error::Invalid(format!(
+                    "{problem} while agents are absent; wait for them, or use 'mesos agents gone' for those that will not \
+                     return"
+                ))
+            });
         }
         Some(match self.subscription.rejection(&spec.role).filter(|_| self.preliminary.lacks_role()) {
             Some(cause) => Error::Invalid(format!(

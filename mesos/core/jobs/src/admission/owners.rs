@@ -35,8 +35,8 @@ impl Scheduler {
             !allowed(&Spec { user, ..Spec::clone(job.spec()) })
         });
         let inherited = self.unclaimed.get(&spec.name).into_iter().flat_map(|tasks| tasks.values());
-        let mut remaining =
-            inherited.filter(|found| found.is_live() || found.local_volumes(&self.inventory).is_some());
+        let mut remaining = inherited
+            .filter(|found| found.may_be_running() || found.local_volumes(&self.inventory).is_some());
         let has_foreign_tasks = remaining.any(|found| {
             found.user.is_some() && !allowed(&Spec { user: found.user.clone(), ..spec.clone() })
         });
@@ -52,10 +52,10 @@ impl Scheduler {
         Ok(())
     }
 
-    /// Returns the users of a name's live tasks that no job has claimed.
+    /// Returns the users of a name's tasks that may be running, and that no job has claimed.
     pub(crate) fn inherited_users(&self, name: &str) -> std::collections::BTreeSet<String> {
         let inherited = self.unclaimed.get(name).into_iter().flat_map(|tasks| tasks.values());
-        inherited.filter(|found| found.is_live()).filter_map(|found| found.user.clone()).collect()
+        inherited.filter(|found| found.may_be_running()).filter_map(|found| found.user.clone()).collect()
     }
 
     pub(crate) fn is_referenced(&self, name: &str) -> bool {

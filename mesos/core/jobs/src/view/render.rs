@@ -104,7 +104,8 @@ impl Scheduler {
             knows_features: self.inventory.knows_all_features(),
             ..ServerStatus::default()
         };
-        for found in self.unclaimed.values().flat_map(|tasks| tasks.values()).filter(|found| found.is_live())
+        for found in
+            self.unclaimed.values().flat_map(|tasks| tasks.values()).filter(|found| found.may_be_running())
         {
             if visible(&Spec { name: found.job.clone(), user: found.user.clone(), ..Spec::default() }) {
                 *status.unclaimed.entry(found.job.clone()).or_default() += 1;

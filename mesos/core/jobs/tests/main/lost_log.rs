@@ -122,6 +122,32 @@ fn later_leader_refuses_such_a_file_while_its_master_expects_agents() {
 }
 
 #[test]
+fn unreachable_tasks_keep_their_name_and_their_count() {
+    let mut harness = scaled();
+    harness.restore(Vec::new()).run(5);
+    harness.set("a", Condition::Unreachable).fail_over(1).wait_for_log_check("r");
+    assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["job"], 3);
+    let refusal = harness.apply_as("bob", "job", FILE).unwrap_err().to_string();
+    assert!(refusal.contains("belongs to an earlier job"), "{refusal}");
+    harness.apply_as("ann", "job", KEEPS_COUNT).unwrap_err();
+
+    // A new master knows only the agent.
+    let tasks = std::mem::take(&mut harness.cluster.tasks);
+    harness.fail_over(1).run(5);
+    harness.cluster.tasks = tasks;
+    assert_is_refused_until_the_return_of_a(&mut harness, "unreachable");
+}
+
+#[test]
+fn absent_agent_refuses_no_file_once_all_jobs_have_been_applied_again() {
+    let mut harness = scaled();
+    harness.restore(Vec::new()).run(5);
+    assert_is_protected(&mut harness, "recovery");
+    harness.set("b", Condition::Absent).fail_over(1).run(10);
+    harness.apply_as("bob", "other", KEEPS_COUNT).unwrap();
+}
+
+#[test]
 fn owner_of_a_running_task_can_apply_its_file_while_an_agent_is_awaited() {
     let mut harness = scaled();
     harness.set("b", Condition::Absent).restore(Vec::new()).wait_for_log_check("r");
