@@ -202,8 +202,13 @@ impl Scheduler {
             }
             self.end_wait(now);
             self.inventory.want(Scope::Everything);
+            return Ok(wait);
         }
-        Ok(wait)
+        let missed = self.agents_with_missed_jobs();
+        if missed.is_some() {
+            self.inventory.give_up_absent_agents();
+        }
+        Ok(missed)
     }
 
     fn end_wait(&mut self, now: Time) {

@@ -553,6 +553,10 @@ impl Inventory {
         self.volumes_with_prefix(role, id).filter(|(other, _)| *other == id).map(|(_, agent)| agent).collect()
     }
 
+    pub(crate) fn volume_ids(&self) -> impl Iterator<Item = &str> {
+        self.volumes.iter().map(|volume| volume.id.as_str())
+    }
+
     /// Returns the roles that have volumes, without visiting each volume.
     fn volume_roles(&self) -> impl Iterator<Item = &str> {
         let first_of_next_role = |volume: &&KnownVolume| {

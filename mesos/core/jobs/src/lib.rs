@@ -104,6 +104,7 @@ mod task;
 mod tentative_pins;
 mod tracked;
 mod turns;
+mod unclaimed;
 mod update;
 mod versions;
 pub mod view;

@@ -105,6 +105,9 @@ impl Scheduler {
                     Scope::Agents if self.has_news_for_wait(now) || self.has_news_of_given_up_agents() => {
                         self.inventory.want(Scope::Everything);
                     }
+                    Scope::Agents if self.may_have_missed_jobs() && !self.misses_agents() => {
+                        self.inventory.want(Scope::Everything);
+                    }
                     Scope::Agents => {}
                     scope if self.should_wait_for_agents(now) => {
                         self.remember_expected_agents();
@@ -164,6 +167,7 @@ impl Scheduler {
         let own = tasks.iter().filter(|task| identity.owns(task));
         let mut names = own.filter_map(|task| TaskName::parse(&task.task_id.value));
         if names.all(|name| identity.has_launched(name.serial)) {
+            self.were_agents_absent = self.misses_agents();
             self.finish_verification(now);
         } else {
             self.inventory.want(Scope::Everything);
@@ -177,7 +181,6 @@ impl Scheduler {
             self.skip_unverified_serials(now);
         }
         self.verification = Verification::Done;
-        self.were_agents_absent = self.misses_agents();
         self.must_publish_all = true;
     }
 
@@ -201,6 +204,7 @@ impl Scheduler {
             self.begin_wait(false);
         }
         let has_waited = self.review_wait(now);
+        self.were_agents_absent = !has_waited && self.misses_agents();
         let listed = found.iter().map(|found| found.task.id.clone()).collect();
         self.collect_unclaimed(found, &logged);
         if has_waited && self.state.identity.inherited_until > 0 {

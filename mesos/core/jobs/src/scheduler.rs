@@ -136,7 +136,7 @@ pub struct Scheduler {
     pub(crate) inventory: Inventory,
     pub(crate) verification: Verification,
     pub(crate) preliminary: Preliminary,
-    /// Whether agents that may return were absent at the latest comparison.
+    /// Whether agents that may return were absent at the latest comparison, and no wait has dealt with them.
     pub(crate) were_agents_absent: bool,
     /// Until when a request waits for the comparison.
     pub(crate) log_check_deadline: Time,
@@ -387,7 +387,6 @@ impl Scheduler {
     /// Makes all decisions that are due. Its cost is proportional to the affected jobs, so batch the events.
     pub fn advance(&mut self, now: Time) -> Output {
         self.claim_tasks(now);
-        self.remember_unclaimed_tasks();
         self.handle_delayed_updates(now);
         let mut step = Step { now, due: Time::MAX, ..take(&mut self.step) };
         step.is_log_verified = self.verification == Verification::Done;
@@ -404,6 +403,7 @@ impl Scheduler {
         self.poll_awaited_agents(&mut step);
         self.poll_for_duplicate_volumes(&mut step);
         self.poll_stranded_tasks(&mut step);
+        self.track_unclaimed(&mut step);
         self.watch_delayed_updates(&mut step);
         self.announce_demand(&mut step);
         offers.respond(&mut step);
@@ -511,7 +511,7 @@ impl Scheduler {
     /// [`has_agents_since`](Self::has_agents_since) before the change.
     pub fn request_agents_for(&mut self, name: &str, change: &Change, now: Time) -> bool {
         let is_new_job = matches!(change, Change::Apply { .. }) && self.state.job(name).is_none();
-        if is_new_job && self.may_have_missed_tasks() {
+        if is_new_job && self.may_have_missed_jobs() {
             self.inventory.want(Scope::Everything);
             self.inventory.require_since(now);
             return true;

@@ -48,15 +48,20 @@ pub(crate) struct Identity {
     /// of them may yet show the framework of a lost log.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) given_up_agents: BTreeSet<String>,
-    /// Whether tasks of lost entries may be running whose jobs have not been applied again.
+    /// Equals `inherited_until` once every inherited task and volume has a job again. Release 0.1.2 drops it.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) has_unclaimed_tasks: bool,
+    pub(crate) claimed_until: u64,
 }
 
 impl Identity {
     /// Returns whether the log itself suggests that the cluster is ahead of it.
     pub(crate) fn may_be_behind(&self) -> bool {
         self.framework_id.is_none() || self.is_backup
+    }
+
+    /// Returns whether jobs of lost entries may remain to be applied again.
+    pub(crate) fn may_have_unclaimed(&self) -> bool {
+        self.claimed_until < self.inherited_until
     }
 
     /// Returns whether the task with this serial number was launched by an entry of this log.

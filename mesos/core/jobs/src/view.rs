@@ -172,17 +172,24 @@ pub struct AwaitedAgent {
     pub hostname: Option<String>,
 }
 
-impl std::fmt::Display for AgentWait {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+impl AgentWait {
+    /// Returns what follows "waiting" in a sentence.
+    pub(crate) fn describe_agents(&self) -> String {
         const NAMED_MAX: usize = 5;
         let named = self.agents.iter().take(NAMED_MAX);
         let names: Vec<_> = named.map(|agent| agent.hostname.as_deref().unwrap_or(&agent.id)).collect();
-        let awaited = match self.agents.len() {
+        match self.agents.len() {
             0 => "up to a minute for agents that the master does not know".to_owned(),
             1 => format!("for agent {}", names.join(", ")),
             2..=NAMED_MAX => format!("for agents {}", names.join(", ")),
             count => format!("for agents {} and {} more", names.join(", "), count - NAMED_MAX),
-        };
+        }
+    }
+}
+
+impl std::fmt::Display for AgentWait {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let awaited = self.describe_agents();
         write!(
             f,
             "the job log may be older than the cluster: waiting {awaited} before an instance with a volume starts or \

@@ -7,7 +7,6 @@ use std::time::Duration;
 use stout::Time;
 
 use super::Permission;
-use crate::adoption::Found;
 use crate::error::Error;
 use crate::inventory::Scope;
 use crate::recovery::Verification;
@@ -18,7 +17,7 @@ impl Scheduler {
     /// Returns whether this leader has yet to look for tasks that the log lacks, and has reason to expect some.
     pub fn may_lack_tasks(&self) -> bool {
         let identity = &self.state.identity;
-        let is_recovering = identity.has_unclaimed_tasks || identity.wait.is_some();
+        let is_recovering = identity.may_have_unclaimed() || identity.wait.is_some();
         self.verification == Verification::Pending && (identity.may_be_behind() || is_recovering)
     }
 
@@ -51,22 +50,6 @@ impl Scheduler {
         !self.inventory.has_request_from_before(now - timeout / 2)
     }
 
-    /// Records for later leaders whether jobs remain to be applied, because their master may not know those tasks.
-    pub(crate) fn remember_unclaimed_tasks(&mut self) {
-        if self.verification == Verification::Done {
-            let mut known = self.unclaimed.values().flat_map(|tasks| tasks.values());
-            self.state.identity.has_unclaimed_tasks =
-                known.any(Found::may_be_running) || self.may_have_missed_tasks();
-        }
-    }
-
-    /// Returns whether unclaimed tasks may be on agents that were absent at the latest comparison.
-    pub(crate) fn may_have_missed_tasks(&self) -> bool {
-        self.state.identity.has_unclaimed_tasks
-            && self.were_agents_absent
-            && !self.inventory.has_given_up_absent_agents()
-    }
-
     /// Rejects the file of a new job if it could take over, or stop, tasks that the server has not found yet.
     pub(super) fn check_lost_log(
         &self,
@@ -78,22 +61,28 @@ impl Scheduler {
             return Ok(());
         }
         let Some(obstacle) = self.obstacle_to_search(spec) else { return Ok(()) };
+        let identity = &self.state.identity;
+        // A wait holds such a job back, but a later leader does not begin another.
+        let may_miss_data = spec.has_local_volumes()
+            && identity.may_have_unclaimed()
+            && identity.wait.is_none()
+            && !identity.is_backup;
         let is_owner_known = !self.inherited_users(&spec.name).is_empty();
         let may_manage_any_job = || allowed(&Spec { user: Some("root".to_owned()), ..spec.clone() });
-        if !keeps_count && (is_owner_known || may_manage_any_job()) { Ok(()) } else { Err(obstacle) }
+        let is_harmless = !keeps_count && !may_miss_data && (is_owner_known || may_manage_any_job());
+        if is_harmless { Ok(()) } else { Err(obstacle) }
     }
 
     /// Returns why the server may not know all tasks of an earlier job with this name.
     fn obstacle_to_search(&self, spec: &Spec) -> Option<Error> {
-        let problem = "the job server cannot check the owner and the count of an earlier job with this name";
+        let problem = "the job server cannot check the owner, the count and the volumes of an earlier job with this name";
         if !self.may_lack_tasks() {
-            let misses_agents = self.agent_wait().is_some() || self.may_have_missed_tasks();
-            return misses_agents.then(|| {
-                Error::Invalid(format!(
-                    "{problem} while agents are absent; wait for them, or use 'mesos agents gone' for those that will not \
-                     return"
-                ))
-            });
+            let wait = self.agent_wait().or_else(|| self.agents_with_missed_jobs())?;
+            return Some(Error::Invalid(format!(
+                "{problem}, because it is waiting {}; use 'mesos agents gone' for an agent that will not return, or \
+                 'mesos job stop-waiting'",
+                wait.describe_agents()
+            )));
         }
         Some(match self.subscription.rejection(&spec.role).filter(|_| self.preliminary.lacks_role()) {
             Some(cause) => Error::Invalid(format!(

@@ -6,6 +6,7 @@ use mesos_jobs::view::JobState;
 use mesos_jobs::{Change, Error};
 
 use crate::harness::{Condition, Harness, spec};
+use crate::volumes::database;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 const FILE: &str = "command = 'serve'; role = 'r'";
@@ -94,7 +95,7 @@ fn assert_is_refused_until_the_return_of_a(harness: &mut Harness, case: &str) {
     harness.wait_for_log_check("r");
     for (user, file) in [("ann", KEEPS_COUNT), ("bob", FILE)] {
         let refusal = harness.apply_as(user, "job", file).unwrap_err().to_string();
-        assert!(refusal.contains("cannot check the owner and the count"), "{case}: {refusal}");
+        assert!(refusal.contains("because it is waiting for agent a"), "{case}: {refusal}");
     }
     harness.set("a", Condition::Normal).prepare_change(&Change::apply(spec(FILE))).run(3);
     assert_is_protected(harness, case);
@@ -144,6 +145,40 @@ fn absent_agent_refuses_no_file_once_all_jobs_have_been_applied_again() {
     harness.restore(Vec::new()).run(5);
     assert_is_protected(&mut harness, "recovery");
     harness.set("b", Condition::Absent).fail_over(1).run(10);
+    harness.apply_as("bob", "other", KEEPS_COUNT).unwrap();
+}
+
+/// Returns a cluster whose later leader knows nothing of a stopped job with a volume on the absent agent `a`.
+fn with_hidden_volume(condition: Condition) -> Harness {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply_as("ann", "job", &database(1, "path = 'data'")).unwrap();
+    harness.run(15);
+    harness.change(Change::Stop { purge: false }).run(5);
+    harness.restore(Vec::new()).run(5);
+    harness.cluster.fail_over();
+    harness.set("a", condition).fail_over(1).wait_for_log_check("db");
+    harness
+}
+
+#[test]
+fn volume_on_an_absent_agent_keeps_its_name_from_every_principal() {
+    for condition in [Condition::Absent, Condition::Unreachable] {
+        let mut harness = with_hidden_volume(condition);
+        let file = database(1, "path = 'data'");
+        for refusal in [harness.apply_as("bob", "job", FILE).unwrap_err(), harness.refusal("job", &file)] {
+            assert!(refusal.to_string().contains("waiting for agent"), "{condition:?}: {refusal}");
+        }
+        harness.set("a", Condition::Normal).run(35);
+        harness.apply(&file).run(15);
+        assert_eq!((harness.placement(), harness.volumes().len()), ("a".to_owned(), 1), "{condition:?}");
+    }
+}
+
+#[test]
+fn operator_can_stop_waiting_for_that_agent() {
+    let mut harness = with_hidden_volume(Condition::Unreachable);
+    let wait = harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap();
+    assert_eq!(wait.agents[0].id, "a");
     harness.apply_as("bob", "other", KEEPS_COUNT).unwrap();
 }
 
