@@ -13,6 +13,7 @@ use stout::Time;
 use crate::header::Goal;
 use crate::inventory::Scope;
 use crate::job::Job;
+use crate::recovery::Verification;
 use crate::rollout::Progress;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
@@ -187,28 +188,25 @@ impl Scheduler {
     ///
     /// Fails if the log has not been compared with the master yet.
     pub fn stop_waiting(&mut self, now: Time) -> Result<Option<AgentWait>, crate::Error> {
-        let is_unread =
-            self.state.identity.is_backup || self.state.identity.wait.is_some() && !self.awaited.is_reviewed;
+        let identity = &self.state.identity;
+        let is_unread = identity.is_backup
+            || identity.wait.is_some() && !self.awaited.is_reviewed
+            || identity.may_have_unclaimed() && self.verification == Verification::Pending;
         crate::error::require(
             !is_unread,
             "the server has not read the master's agents yet; try again in a moment",
         )?;
-        let wait = self.agent_wait();
-        if wait.is_some() {
-            self.step.warn("an operator has ended the wait for absent agents".to_owned());
-            self.inventory.give_up_absent_agents();
-            if self.state.identity.wait.is_some_and(|wait| !wait.is_behind) {
-                self.state.identity.given_up_agents.extend(self.awaited.listed.keys().cloned());
-            }
+        let Some(wait) = self.agent_wait().or_else(|| self.agents_with_missed_jobs()) else {
+            return Ok(None);
+        };
+        self.step.warn("an operator has ended the wait for absent agents".to_owned());
+        self.inventory.give_up_absent_agents();
+        self.state.identity.given_up_agents.extend(wait.agents.iter().map(|agent| agent.id.clone()));
+        if self.state.identity.wait.is_some() {
             self.end_wait(now);
-            self.inventory.want(Scope::Everything);
-            return Ok(wait);
         }
-        let missed = self.agents_with_missed_jobs();
-        if missed.is_some() {
-            self.inventory.give_up_absent_agents();
-        }
-        Ok(missed)
+        self.inventory.want(Scope::Everything);
+        Ok(Some(wait))
     }
 
     fn end_wait(&mut self, now: Time) {

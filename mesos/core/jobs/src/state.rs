@@ -44,8 +44,8 @@ pub(crate) struct Identity {
     /// The framework of a lost log, while it has tasks that this server cannot take over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) late_predecessor: Option<String>,
-    /// The absent agents for which the operator has stopped waiting while the log might have been a new server's. One
-    /// of them may yet show the framework of a lost log.
+    /// The absent agents for which the operator has stopped waiting. One of them may yet show the tasks, or the
+    /// framework, of a lost log.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) given_up_agents: BTreeSet<String>,
     /// Equals `inherited_until` once every inherited task and volume has a job again. Release 0.1.2 drops it.

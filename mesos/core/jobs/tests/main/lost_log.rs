@@ -183,6 +183,21 @@ fn operator_can_stop_waiting_for_that_agent() {
 }
 
 #[test]
+fn tasks_are_protected_when_an_agent_returns_that_the_operator_has_given_up() {
+    let mut harness = scaled();
+    harness.restore(Vec::new()).run(5);
+    let tasks = std::mem::take(&mut harness.cluster.tasks);
+    harness.set("a", Condition::Unreachable).fail_over(1);
+    harness.scheduler.stop_waiting(harness.now()).unwrap_err();
+    harness.run(5);
+    harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap();
+    harness.wake().run(5);
+    harness.set("a", Condition::Normal).cluster.tasks = tasks;
+    harness.run(5);
+    assert_is_protected(&mut harness, "given up");
+}
+
+#[test]
 fn owner_of_a_running_task_can_apply_its_file_while_an_agent_is_awaited() {
     let mut harness = scaled();
     harness.set("b", Condition::Absent).restore(Vec::new()).wait_for_log_check("r");
