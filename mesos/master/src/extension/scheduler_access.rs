@@ -1,4 +1,4 @@
-//! Who reads the inventory and the directory of agents.
+//! Identifies the caller of the inventory and agent directory endpoints.
 
 use std::sync::Arc;
 
