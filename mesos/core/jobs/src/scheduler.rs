@@ -32,7 +32,7 @@ use crate::recovery::Verification;
 use crate::returning::ReturningTasks;
 use crate::room::HeldRoom;
 use crate::spec::Spec;
-use crate::state::{Entry, Record, State};
+use crate::state::{Entry, Identity, Record, State};
 use crate::step::Step;
 use crate::stranded::Stranded;
 use crate::subscription::Subscription;
@@ -129,6 +129,8 @@ pub struct Scheduler {
     pub(crate) agenda: Agenda,
     pub(crate) framework: FrameworkInfo,
     pub(crate) taken_over_at: Time,
+    /// The identity in the latest entry.
+    logged_identity: Identity,
     pub(crate) subscription: Subscription,
     /// The address of the latest leading master, for links to its web UI.
     pub(crate) master: Option<String>,
@@ -217,6 +219,7 @@ impl Scheduler {
             stranded: Stranded::default(),
             launch_outages: LaunchOutages::default(),
             first_serial,
+            logged_identity: state.identity.clone(),
             state,
             agenda,
             framework,
@@ -417,7 +420,9 @@ impl Scheduler {
 
         let discovery = self.discovery(&entry);
         let must_compact = self.state.newer_records.are_superseded_by(&entry) | take(&mut self.must_compact);
-        if !entry.is_empty() || !step.effects.is_empty() || must_compact {
+        let has_new_identity = self.state.identity != self.logged_identity;
+        if has_new_identity || !entry.is_empty() || !step.effects.is_empty() || must_compact {
+            self.logged_identity.clone_from(&self.state.identity);
             entry.0.push(Record::Identity(self.state.identity.clone()));
         }
         let due = step.due.min(self.agenda.earliest());
