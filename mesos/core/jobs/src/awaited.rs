@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::header::Goal;
-use crate::inventory::Scope;
+use crate::inventory::{AbsentAgent, Scope};
 use crate::job::Job;
 use crate::recovery::Verification;
 use crate::rollout::Progress;
@@ -25,7 +25,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const UNKNOWN_AGENTS_WAIT: Duration = Duration::from_secs(60);
 
 /// What the log stores about a wait. The agents follow from the master's lists.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct StoredWait {
     /// Decisions with at least this serial number were made by the operator during the wait.
     pub(crate) first_serial: u64,
@@ -104,11 +104,19 @@ impl Scheduler {
         self.awaited.listed.extend(expected.map(|(id, agent)| (id.clone(), agent.hostname.clone())));
     }
 
-    /// Returns whether any agent is known that is absent and may return.
+    /// Returns the agents that the master lists as absent, unless they are gone or the operator has given them up.
+    pub(crate) fn missed_agents(&self) -> impl Iterator<Item = (&String, &AbsentAgent)> {
+        let given_up = &self.state.identity.given_up_agents;
+        let may_return = self.inventory.absent_agents().filter(|(_, agent)| agent.state != State::Gone);
+        may_return.filter(|(id, _)| !given_up.contains(*id))
+    }
+
+    /// Returns whether there is such an agent, or an absent one that an earlier master has listed.
     pub(crate) fn misses_agents(&self) -> bool {
-        let is_absent = |id: &String| self.inventory.agent(id).is_none();
-        self.inventory.absent_agents().any(|(_, agent)| agent.state != State::Gone)
-            || self.awaited.listed.keys().any(is_absent)
+        let is_missed = |id: &String| {
+            self.inventory.agent(id).is_none() && !self.state.identity.given_up_agents.contains(id)
+        };
+        self.missed_agents().next().is_some() || self.awaited.listed.keys().any(is_missed)
     }
 
     /// Updates the awaited agents from an inventory whose tasks are about to be compared with the log. Returns whether
@@ -201,7 +209,10 @@ impl Scheduler {
         };
         self.step.warn("an operator has ended the wait for absent agents".to_owned());
         self.inventory.give_up_absent_agents();
-        self.state.identity.given_up_agents.extend(wait.agents.iter().map(|agent| agent.id.clone()));
+        let mut given_up: Vec<_> = self.missed_agents().map(|(id, _)| id.clone()).collect();
+        given_up.extend(wait.agents.iter().map(|agent| agent.id.clone()));
+        self.state.identity.given_up_agents.extend(given_up);
+        self.were_agents_absent = false;
         if self.state.identity.wait.is_some() {
             self.end_wait(now);
         }

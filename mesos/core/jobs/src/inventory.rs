@@ -484,10 +484,6 @@ impl Inventory {
         self.is_log_incomplete && !self.are_absent_agents_given_up && self.has_expected_agents()
     }
 
-    pub(crate) fn has_given_up_absent_agents(&self) -> bool {
-        self.are_absent_agents_given_up
-    }
-
     pub(crate) fn agent(&self, id: &str) -> Option<&KnownAgent> {
         self.agents.get(id)
     }

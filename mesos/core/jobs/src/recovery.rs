@@ -186,6 +186,7 @@ impl Scheduler {
 
     fn compare_with_master(&mut self, frameworks: &[Framework], tasks: Vec<v1::Task>, now: Time) {
         let has_taken_over = self.take_over_predecessor(frameworks, &tasks, now);
+        self.review_given_up_agents();
         self.find_stranded_tasks(&tasks, now);
         let logged = self.state.identity.clone();
         let own = tasks.into_iter().filter(|task| logged.owns(task));

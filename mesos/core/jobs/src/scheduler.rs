@@ -534,6 +534,7 @@ impl Scheduler {
         });
         let is_needed = match change {
             _ if must_know_connections => true,
+            _ if is_new_job && !self.state.identity.given_up_agents.is_empty() => true,
             Change::Apply { .. } | Change::Scale { .. } if has_canaries => true,
             Change::Apply { spec, .. } => {
                 job.is_some_and(|job| job.header.is_purged || !spec.required_features().is_empty())

@@ -21,7 +21,7 @@ pub struct State {
     pub(crate) newer_records: NewerRecords,
 }
 
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Identity {
     pub(crate) framework_id: Option<String>,
     /// The highest serial number that is used or skipped. The next task gets a higher one, which makes its ID unique.

@@ -34,8 +34,16 @@ impl Scheduler {
         self.state.identity.given_up_agents.iter().any(|agent| is_accounted_for(&self.inventory, agent))
     }
 
+    /// The operator gives up one absence of an agent. On its return, it may bring tasks and volumes that lack their jobs.
+    pub(crate) fn review_given_up_agents(&mut self) {
+        let identity = &mut self.state.identity;
+        if identity.given_up_agents.iter().any(|agent| self.inventory.agent(agent).is_some()) {
+            identity.claimed_until = 0;
+        }
+        identity.given_up_agents.retain(|agent| !is_accounted_for(&self.inventory, agent));
+    }
+
     pub(crate) fn find_stranded_tasks(&mut self, tasks: &[v1::Task], now: Time) {
-        self.state.identity.given_up_agents.retain(|agent| !is_accounted_for(&self.inventory, agent));
         let Some(id) = &self.state.identity.late_predecessor else { return };
         let live = tasks.iter().filter(|task| task.framework_id.value == *id && !task.state().is_terminal());
         let names = live.filter_map(|task| TaskName::parse(&task.task_id.value));

@@ -5,8 +5,6 @@
 
 use std::time::Duration;
 
-use mesos_api::ext::v1::agent_directory::agent::State;
-
 use crate::adoption::Found;
 use crate::inventory::Scope;
 use crate::recovery::Verification;
@@ -55,15 +53,12 @@ impl Scheduler {
 
     /// Returns whether remaining jobs may be on agents that were absent at the latest comparison.
     pub(crate) fn may_have_missed_jobs(&self) -> bool {
-        self.state.identity.may_have_unclaimed()
-            && self.were_agents_absent
-            && !self.inventory.has_given_up_absent_agents()
+        self.state.identity.may_have_unclaimed() && self.were_agents_absent
     }
 
     /// Returns those agents, as far as they are still absent.
     pub(crate) fn agents_with_missed_jobs(&self) -> Option<AgentWait> {
-        let absent = self.inventory.absent_agents().filter(|(_, agent)| agent.state != State::Gone);
-        let agents = absent.map(|(id, agent)| AwaitedAgent {
+        let agents = self.missed_agents().map(|(id, agent)| AwaitedAgent {
             id: id.clone(),
             hostname: (!agent.hostname.is_empty()).then(|| agent.hostname.clone()),
         });

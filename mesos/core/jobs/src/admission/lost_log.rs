@@ -18,7 +18,9 @@ impl Scheduler {
     pub fn may_lack_tasks(&self) -> bool {
         let identity = &self.state.identity;
         let is_recovering = identity.may_have_unclaimed() || identity.wait.is_some();
-        self.verification == Verification::Pending && (identity.may_be_behind() || is_recovering)
+        let has_agent_returned = self.has_news_of_given_up_agents() && !self.inventory.is_unsupported();
+        has_agent_returned
+            || self.verification == Verification::Pending && (identity.may_be_behind() || is_recovering)
     }
 
     /// Hastens the comparison of the log for a job file, and returns whether the verdict depends on it. Wait for

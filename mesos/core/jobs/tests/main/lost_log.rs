@@ -182,8 +182,8 @@ fn operator_can_stop_waiting_for_that_agent() {
     harness.apply_as("bob", "other", KEEPS_COUNT).unwrap();
 }
 
-#[test]
-fn tasks_are_protected_when_an_agent_returns_that_the_operator_has_given_up() {
+/// Returns a cluster whose agent `a` has just returned with its tasks, after the operator stopped waiting for it.
+fn with_returned_agent() -> Harness {
     let mut harness = scaled();
     harness.restore(Vec::new()).run(5);
     let tasks = std::mem::take(&mut harness.cluster.tasks);
@@ -193,8 +193,66 @@ fn tasks_are_protected_when_an_agent_returns_that_the_operator_has_given_up() {
     harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap();
     harness.wake().run(5);
     harness.set("a", Condition::Normal).cluster.tasks = tasks;
+    harness
+}
+
+#[test]
+fn tasks_are_protected_when_an_agent_returns_that_the_operator_has_given_up() {
+    let mut harness = with_returned_agent();
     harness.run(5);
     assert_is_protected(&mut harness, "given up");
+}
+
+#[test]
+fn file_that_arrives_with_that_agent_is_judged_by_its_tasks() {
+    let mut harness = with_returned_agent();
+    let requested_at = harness.now();
+    harness.prepare_change(&Change::apply(spec(FILE)));
+    assert!(!harness.scheduler.has_agents_since(requested_at));
+    harness.run(1);
+    harness.wait_for_log_check("r");
+    assert_is_protected(&mut harness, "at once");
+}
+
+#[test]
+fn next_absence_of_that_agent_is_not_given_up() {
+    let mut harness = with_returned_agent();
+    harness.run(5);
+    harness.cluster.fail_over();
+    harness.set("a", Condition::Absent).fail_over(1);
+    assert_is_refused_until_the_return_of_a(&mut harness, "second absence");
+}
+
+#[test]
+fn volume_keeps_its_name_during_the_next_absence_of_a_given_up_agent() {
+    let mut harness = with_hidden_volume(Condition::Unreachable);
+    harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap();
+    harness.wake().run(5);
+    harness.set("a", Condition::Normal).run(5);
+    harness.set("a", Condition::Unreachable).fail_over(1).wait_for_log_check("db");
+    let refusal = harness.apply_as("bob", "job", FILE).unwrap_err().to_string();
+    assert!(refusal.contains("waiting for agent"), "{refusal}");
+}
+
+#[test]
+fn agent_stays_given_up_when_another_returns_and_under_a_later_leader() {
+    let mut harness = scaled();
+    harness.restore(Vec::new()).run(5);
+    harness.set("a", Condition::Unreachable).set("b", Condition::Unreachable).fail_over(1).run(5);
+    assert_eq!(harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap().agents.len(), 2);
+    harness.wake().set("a", Condition::Normal).run(5);
+    harness.apply_as("bob", "first", KEEPS_COUNT).unwrap();
+    harness.fail_over(1).run(5);
+    harness.apply_as("bob", "second", KEEPS_COUNT).unwrap();
+}
+
+#[test]
+fn new_server_without_jobs_does_not_begin_its_wait_again() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.set("b", Condition::Unreachable).fail_over(1).run(20);
+    harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap();
+    harness.wake().run(5);
+    harness.apply_as("bob", "job", KEEPS_COUNT).unwrap();
 }
 
 #[test]
