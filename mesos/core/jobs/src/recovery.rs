@@ -329,15 +329,17 @@ impl Scheduler {
         }
     }
 
-    /// A job may have been applied before the tasks were known. On a cluster with principals, those of another user may
-    /// be another team's.
+    /// A job may have been applied before the tasks were known. If the server or the job's author has a principal, those
+    /// of another user may be another team's.
     fn may_claim(&self, name: &str) -> bool {
         let Some(job) = self.state.job(name) else { return false };
         let is_own = |user: String| {
             job.header.versions().any(|version| version.spec.user.as_ref() == Some(&user))
                 || self.approved_claims.contains(&(name.to_owned(), user))
         };
-        self.framework.principal.is_none() || self.inherited_users(name).into_iter().all(is_own)
+        let has_author = job.header.versions().any(|version| version.author.is_some());
+        let has_principals = has_author || self.framework.principal.is_some();
+        !has_principals || self.inherited_users(name).into_iter().all(is_own)
     }
 
     /// Hands the inherited tasks to the jobs that exist.

@@ -215,6 +215,19 @@ fn file_that_arrives_with_that_agent_is_judged_by_its_tasks() {
 }
 
 #[test]
+fn job_of_a_principal_leaves_the_tasks_of_another_user_that_return_later() {
+    let mut harness = with_returned_agent();
+    let tasks = harness.tasks();
+    let change = Change::apply(spec(&format!("{FILE}; user = 'bob'")));
+    let now = harness.now();
+    harness.scheduler.change_by(Some("bob".to_owned()), "job", change, &|_| true, now).unwrap();
+    harness.wake().run(60);
+    assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["job"], 3);
+    let running = harness.tasks();
+    assert!(tasks.iter().all(|task| running.contains(task)), "{tasks:?} became {running:?}");
+}
+
+#[test]
 fn next_absence_of_that_agent_is_not_given_up() {
     let mut harness = with_returned_agent();
     harness.run(5);
