@@ -8,7 +8,7 @@ from typing import Any
 
 from prebuilt.tools import CheckError
 
-FORMAT_VERSION = 57
+FORMAT_VERSION = 61
 TYPES = ("struct", "enum", "union", "trait", "type_alias")
 
 
@@ -69,7 +69,7 @@ class Crates:
             document = json.loads(file.read_text())
             if document["format_version"] != FORMAT_VERSION:
                 raise CheckError(
-                    f"failed to read {file}: only format {FORMAT_VERSION} (Rust 1.95) is supported"
+                    f"failed to read {file}: only format {FORMAT_VERSION} (Rust 1.100) is supported"
                 )
             items = (Item(file.stem, number, document) for number in document["paths"])
             self.definitions.update((item.definition, item) for item in items if item.kind != "external")

@@ -28,12 +28,12 @@ class Unit:
     dependencies: dict[str, int]
 
 
-def hashed_file(file: Path) -> Path:
-    """Returns the original of an artifact that Cargo has linked to a name without a hash."""
-    if file.parent.name == "deps":
+def original_file(file: Path) -> Path:
+    """Returns the path of an artifact in `build/PACKAGE/HASH/out`. Cargo reports programs by a link to it."""
+    if file.parent.name == "out":
         return file
-    directory = file.parent if file.parent.name == "examples" else file.parent / "deps"
-    copies = directory.glob(f"{file.stem.replace('-', '_')}-*")
+    profile = file.parents[1] if file.parent.name == "examples" else file.parent
+    copies = profile.glob(f"build/*/*/out/{file.stem.replace('-', '_')}*")
     return next((copy for copy in copies if copy.samefile(file)), file)
 
 
@@ -45,9 +45,8 @@ def is_shared_library(message: Any) -> bool:
 def read_unit(message: Any) -> Unit:
     # A library with several crate types has a file for each, and dependents link the rlib.
     files = sorted(map(Path, message["filenames"]), key=lambda file: file.suffix != ".rlib")
-    file = hashed_file(files[0])
-    suffix = file.stem.rpartition("-")[2]
-    record = next(file.parents[1].glob(f".fingerprint/*-{suffix}/*.json"), None)
+    file = original_file(files[0])
+    record = next(file.parents[1].glob("fingerprint/*.json"), None)
     if record is None:
         raise CheckError(f"failed to find Cargo's fingerprint of {file}; adapt {__file__} to this Cargo")
     return Unit(
@@ -154,7 +153,8 @@ class Build:
             f"--edition={target['edition']}",
             *(f'--cfg=feature="{feature}"' for feature in features),
             *(f"--extern={name}={unit.file}" for name, unit in dependencies.items()),
-            *{f"-Ldependency={unit.file.parent}" for unit in dependencies.values()},
+            # Each library has its own directory, and the compiler also loads the indirect dependencies.
+            *(f"-Ldependency={unit.file.parent}" for unit in self.units.values() if unit.file.suffix),
             *(f"-L{path}" for script in self.scripts for path in script["linked_paths"]),
         ]
 

@@ -22,7 +22,7 @@ clippy.dbg_macro = "warn"
 [lints]
 workspace = true
 """
-OTHER_MANIFEST = '[package]\nname = "other"\nedition = "2024"\n'
+OTHER_MANIFEST = '[package]\nname = "other"\nedition = "2024"\n[lints]\n'
 PROGRAM = "//! A program.\nfn main() { tiny::call(); }\n"
 CLEAN = {
     "Cargo.toml": MANIFEST,

@@ -45,7 +45,8 @@ struct Bank {
 /// `cargo test` builds the examples too.
 fn example() -> PathBuf {
     let tests = std::env::current_exe().unwrap();
-    tests.parent().and_then(Path::parent).unwrap().join("examples/bank")
+    let build = tests.ancestors().find(|directory| directory.ends_with("build")).unwrap();
+    build.with_file_name("examples").join("bank")
 }
 
 async fn launch(directory: &Path, url: Option<&str>) -> (Child, Lines<BufReader<ChildStdout>>) {

@@ -30,22 +30,31 @@ mod tests {
         assert!(read("libprocess/src/guide.rs").contains(&lines), "the guide is missing:\n{lines}");
     }
 
-    /// Returns the newest libprocess rlib in `directory`: the one that this test was linked with, or a later
-    /// build.
-    fn libprocess(directory: &Path) -> Option<PathBuf> {
-        let entries = std::fs::read_dir(directory).ok()?.flatten().map(|entry| entry.path());
+    fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+        std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path())
+    }
+
+    /// Returns the directories of Cargo's compiled files, `build/PACKAGE/HASH/out`.
+    fn output_directories() -> Vec<PathBuf> {
+        let test = std::env::current_exe().unwrap();
+        let build = test.ancestors().find(|directory| directory.ends_with("build")).unwrap();
+        entries(build).flat_map(|package| entries(&package)).map(|unit| unit.join("out")).collect()
+    }
+
+    /// Returns the newest libprocess rlib: the one that this test was linked with, or a later build.
+    fn libprocess(directories: &[PathBuf]) -> Option<PathBuf> {
+        let files = directories.iter().flat_map(|directory| entries(directory));
         let is_libprocess = |path: &PathBuf| {
             let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
             name.starts_with("liblibprocess-") && name.ends_with(".rlib")
         };
-        entries.filter(is_libprocess).max_by_key(|path| path.metadata().and_then(|it| it.modified()).ok())
+        files.filter(is_libprocess).max_by_key(|path| path.metadata().and_then(|it| it.modified()).ok())
     }
 
     #[test]
     fn readme_example_compiles_with_only_libprocess() {
-        let test = std::env::current_exe().unwrap();
-        let directory = test.parent().unwrap();
-        let libprocess = libprocess(directory).expect("libprocess was built for this test");
+        let directories = output_directories();
+        let libprocess = libprocess(&directories).expect("libprocess was built for this test");
         let scratch = tempfile::tempdir().unwrap();
         let source = scratch.path().join("program.rs");
         std::fs::write(&source, first_example()).unwrap();
@@ -55,7 +64,7 @@ mod tests {
             .arg(scratch.path())
             .arg(&source)
             // Resolves the dependencies of libprocess without making them available to the example.
-            .arg(format!("-Ldependency={}", directory.display()))
+            .args(directories.iter().map(|directory| format!("-Ldependency={}", directory.display())))
             .arg(format!("--extern=libprocess={}", libprocess.display()))
             .output()
             .unwrap();
