@@ -22,7 +22,6 @@ PREPARATION = [
     Step("stack-images", ".ci/stack images", Kind.INSTALL, PACKAGES),
     # A download could time out at the priority of an idle step.
     Step("fetch", "cargo fetch --target host-tuple && .ci/windows fetch", Kind.INSTALL, PACKAGES),
-    Step("nightly", "cargo +nightly --version || rustup toolchain install nightly", Kind.INSTALL),
     Step("test-build", "cargo test --workspace --no-run", Kind.BUILD, TOOLS),
     Step("bench-build", "cargo test --workspace --no-run --benches", Kind.BUILD, ("test-build",)),
 ]
@@ -113,7 +112,7 @@ RELEASE = [
     long_check("kill-others", ".ci/kill-leaders --others"),
     long_check("crash-points", ".ci/crash-points"),
     long_check("guest", ".ci/guest"),
-    long_check("fuzz", ".ci/fuzz", (*INSTALLED, "nightly")),
+    long_check("fuzz", ".ci/fuzz"),
     long_check("dist", ".ci/dist"),
     long_check("server", ".ci/server"),
 ]
