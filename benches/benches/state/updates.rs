@@ -27,7 +27,7 @@ pub(crate) fn send(node: &Node, agents: Agents, count: usize) {
     node.spawn(Scheduler { master, window: Window::new() });
     thread::spawn(move || {
         let mut due = Instant::now();
-        for number in 0u64.. {
+        for number in 0..u64::MAX {
             due += PAUSE;
             thread::sleep(due.saturating_duration_since(Instant::now()));
             // Spread the updates across the whole cluster.

@@ -27,7 +27,7 @@ impl Gauge {
     pub fn add(&self, change: f64) {
         let added = |bits| Some((f64::from_bits(bits) + change).to_bits());
         // The closure always returns `Some`.
-        let _ = self.bits.fetch_update(Ordering::Relaxed, Ordering::Relaxed, added);
+        let _ = self.bits.try_update(Ordering::Relaxed, Ordering::Relaxed, added);
     }
 
     /// Returns the current value.

@@ -127,7 +127,7 @@ impl Faults {
         let rule = rules.iter().find(|rule| {
             let left = |hits| (hits < rule.hits_max).then_some(hits + 1);
             (rule.matches)(message)
-                && rule.hits.fetch_update(Ordering::Relaxed, Ordering::Relaxed, left).is_ok()
+                && rule.hits.try_update(Ordering::Relaxed, Ordering::Relaxed, left).is_ok()
         })?;
         Some(rule.fault)
     }

@@ -74,7 +74,7 @@ impl AgentProcess {
             let host: Arc<dyn StorageHost> = Arc::new(Host(cx.pid()));
             volumes.start(ExternalOptions::new(
                 self.plugin_containers(),
-                Some(host).filter(|_| !self.setup.flags.standalone),
+                (!self.setup.flags.standalone).then_some(host),
             ));
         }
     }

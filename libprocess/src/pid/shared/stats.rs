@@ -10,7 +10,7 @@ impl Shared {
     /// Increments the number of queued wire messages if `added` is set, and decrements it otherwise.
     pub(crate) fn note_message(&self, added: bool) {
         let change = |count: u32| Some(if added { count.wrapping_add(1) } else { count.saturating_sub(1) });
-        let _ = self.extra().messages.fetch_update(Ordering::Relaxed, Ordering::Relaxed, change);
+        let _ = self.extra().messages.try_update(Ordering::Relaxed, Ordering::Relaxed, change);
     }
 
     pub(crate) fn note_busy(&self, ticks: u64) {

@@ -67,7 +67,8 @@ pub(crate) async fn measure(
 /// Adds layers whose files are chunks of an executable, so that they compress like those of real images.
 fn enlarge(image: &TestImage) -> Result<()> {
     let (program, directory) = (fs::read("/bin/busybox")?, tempfile::tempdir()?);
-    for (number, chunk) in program.chunks_exact(FILE_BYTES).cycle().take(scaled(FILES)).enumerate() {
+    let (chunks, _) = program.as_chunks::<FILE_BYTES>();
+    for (number, chunk) in chunks.iter().cycle().take(scaled(FILES)).enumerate() {
         fs::write(directory.path().join(number.to_string()), chunk)?;
     }
     (0..LAYERS).for_each(|layer| image.add_layer(directory.path(), &format!("/layer-{layer}")));

@@ -43,7 +43,7 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     let mut plan = match plan::plan(&flags) {
         Ok(plan) => plan,
         Err(wrong) => {
-            crate::output::failure(&wrong);
+            crate::output::error(&wrong);
             return Ok(ExitCode::from(USAGE));
         }
     };

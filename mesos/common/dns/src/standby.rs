@@ -88,7 +88,6 @@ impl Standby {
 }
 
 /// Runs the standby. Its standard output and error are the sockets, so it reports nothing but its exit status.
-#[must_use]
 pub fn standby_main(arguments: &[OsString]) -> ExitCode {
     let run = || {
         let text = arguments.first().and_then(|it| it.to_str()).unwrap_or_default();

@@ -315,7 +315,7 @@ impl Tree {
     fn enter(&mut self, walk: &mut Walk, key: NodeKey) {
         let Some(node) = self.nodes.get_mut(key) else { return };
         let cursor = match node.children[..] {
-            [child] => Cursor::over(Some(child).filter(|_| node.open > 0)),
+            [child] => Cursor::over((node.open > 0).then_some(child)),
             _ => node.ranking.open(&self.total),
         };
         walk.0.push((key, cursor));

@@ -197,7 +197,7 @@ impl Available {
 }
 
 fn single_port(port: u64) -> Resource {
-    Resource::new("ports", Value::Ranges(Ranges::from_iter([port..=port]).into()))
+    Resource::new("ports", Value::Ranges(Ranges::from_iter(std::iter::once(port..=port)).into()))
 }
 
 fn megabytes(size: Size) -> Scalar {

@@ -9,8 +9,8 @@ pub(crate) struct Ids([u64; 4]);
 impl Ids {
     pub(crate) fn new(seed: [u8; 32]) -> Self {
         let mut state = [0; 4];
-        for (word, bytes) in state.iter_mut().zip(seed.chunks_exact(8)) {
-            *word = bytes.iter().fold(0, |word, byte| word << 8 | u64::from(*byte));
+        for (word, bytes) in state.iter_mut().zip(seed.as_chunks().0) {
+            *word = u64::from_be_bytes(*bytes);
         }
         // An all-zero state would produce only zeros.
         state[0] |= 1;

@@ -5,3 +5,6 @@
 //! `cargo install`, `--package mesos-cli` and users of the libraries do not get them.
 
 #![forbid(unsafe_code)]
+
+// Cargo would report these dependencies as unused.
+use {either as _, getrandom as _, libprocess as _, rand_core as _, tonic as _};

@@ -96,7 +96,8 @@ pub(crate) fn leveldb(bytes: &[u8]) {
 /// Extraction creates nothing beside the sandbox.
 pub(crate) fn archives(bytes: &[u8]) {
     let (name, mut archive) = (if bytes.starts_with(b"PK") { "a.zip" } else { "a.tar" }, bytes.to_vec());
-    for header in archive.chunks_exact_mut(512).filter(|block| block[257..].starts_with(b"ustar")) {
+    let (blocks, _) = archive.as_chunks_mut::<512>();
+    for header in blocks.iter_mut().filter(|block| block[257..].starts_with(b"ustar")) {
         header[148..156].fill(b' ');
         let checksum: u32 = header.iter().copied().map(u32::from).sum();
         header[148..155].copy_from_slice(format!("{checksum:06o}\0").as_bytes());

@@ -130,7 +130,7 @@ impl Spec {
         };
         let origin = Origin {
             index: u32::MAX,
-            run: Some(&run).filter(|_| !self.kind.is_service()),
+            run: (!self.kind.is_service()).then_some(&run),
             parameters,
             address: "2001:0db8:ffff:ffff:ffff:ffff:ffff:ffff",
             ports: &self.ports.keys().map(|name| (name.clone(), u16::MAX)).collect(),

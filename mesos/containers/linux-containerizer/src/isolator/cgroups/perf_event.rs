@@ -92,7 +92,7 @@ impl Isolator for PerfEvent {
         _: &Processes,
         statistics: &mut ResourceStatistics,
     ) -> Result<(), BoxError> {
-        statistics.perf = self.samples.get(&subject.id).map(|sample| PerfStatistics::clone(&sample));
+        statistics.perf = self.samples.get(&subject.id).map(|sample| *sample);
         Ok(())
     }
 
