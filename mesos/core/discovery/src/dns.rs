@@ -18,7 +18,9 @@ use std::net::IpAddr;
 
 use lookup::{Found, Target, lookup};
 use simple_dns::rdata::{A, AAAA, OPT, RData, SOA, SRV};
-use simple_dns::{CLASS, Name, OPCODE, Packet, PacketFlag, QTYPE, RCODE, ResourceRecord, TYPE};
+use simple_dns::{
+    CLASS, Name, OPCODE, Packet, PacketFlag, QTYPE, RCODE, ResourceRecord, SimpleDnsError, TYPE,
+};
 pub use wire::{is_failure, question};
 
 use crate::Directory;
@@ -74,9 +76,10 @@ pub fn respond(query: &[u8], zones: &Zones, client: Client) -> Action {
     }
     let reject = |code| error_response(query, code).map_or(Action::Ignore, Action::Respond);
     let forward_or = |code| if client.may_recurse { Action::Forward } else { reject(code) };
-    let Ok(packet) = Packet::parse(query) else {
-        return respond_to_unknown_type(query, zones, client)
-            .unwrap_or_else(|| forward_or(RCODE::FormatError));
+    let packet = match Packet::parse(query) {
+        Ok(packet) => packet,
+        Err(SimpleDnsError::TooManyQuestions) => return reject(RCODE::FormatError),
+        Err(_) => return forward_or(RCODE::FormatError),
     };
     if packet.opcode() != OPCODE::StandardQuery {
         return reject(RCODE::NotImplemented);
@@ -91,13 +94,12 @@ pub fn respond(query: &[u8], zones: &Zones, client: Client) -> Action {
     if own.is_none() && !is_parent {
         return forward_or(RCODE::Refused);
     }
-    let without_records = || error_response(query, RCODE::NoError);
-    if wire::has_later_edns(query) {
-        return without_records().map(wire::with_bad_version).map_or(Action::Ignore, Action::Respond);
+    if packet.opt().is_some_and(|edns| edns.version != 0) {
+        return reject(RCODE::BADVERS);
     }
     // A cache may apply the denial of a name to all names below it (RFC 8020).
     let Some((zone, directory)) = own else {
-        return without_records().map_or(Action::Ignore, Action::Respond);
+        return error_response(query, RCODE::NoError).map_or(Action::Ignore, Action::Respond);
     };
 
     let mut response = response_to(&packet);
@@ -120,19 +122,6 @@ pub fn respond(query: &[u8], zones: &Zones, client: Client) -> Action {
         Some(bytes) => Action::Respond(bytes),
         None => reject(RCODE::ServerFailure),
     }
-}
-
-/// Responds as to a known type of which no name has records, because the parser rejects the types that it lacks.
-fn respond_to_unknown_type(query: &[u8], zones: &Zones, client: Client) -> Option<Action> {
-    let place = wire::type_of_question(query)?;
-    let mut known = query.to_vec();
-    known[place.clone()].copy_from_slice(&u16::from(TYPE::HINFO).to_be_bytes());
-    Packet::parse(&known).ok()?;
-    let mut action = respond(&known, zones, client);
-    if let Action::Respond(response) = &mut action {
-        response.get_mut(place.clone())?.copy_from_slice(&query[place]);
-    }
-    Some(action)
 }
 
 /// Returns the response for a query that no upstream server has answered.
@@ -160,7 +149,7 @@ fn response_to<'a>(query: &Packet<'a>) -> Packet<'a> {
     }
     if query.opt().is_some() {
         *response.opt_mut() =
-            Some(OPT { opt_codes: Vec::new(), udp_packet_size: EDNS_BYTES_MAX, version: 0 });
+            Some(OPT { opt_codes: Vec::new(), udp_packet_size: EDNS_BYTES_MAX, version: 0, flags: 0 });
     }
     response
 }

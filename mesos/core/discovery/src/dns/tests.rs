@@ -117,19 +117,28 @@ fn name_that_exists_is_never_denied() {
     for name in ["mesos", "_user.jobs.mesos", "ann._user.jobs.mesos"] {
         assert_eq!(resolve(name, TYPE::A, CLIENT), (RCODE::NoError, String::new()), "{name}");
     }
-    const SSHFP: u8 = 44;
+    const UNASSIGNED: u8 = 120;
     let mut unknown = query("web.jobs.mesos", TYPE::A);
     let kind = unknown.len() - 3;
-    unknown[kind] = SSHFP;
+    unknown[kind] = UNASSIGNED;
     let Action::Respond(response) = respond(&unknown, &zones(), CLIENT) else { panic!("no response") };
-    assert_eq!((response[3] & 0xf, response[7], response[kind]), (RCODE::NoError as u8, 0, SSHFP));
+    assert_eq!((response[3] & 0xf, response[7], response[kind]), (0, 0, UNASSIGNED));
+}
+
+#[test]
+fn query_with_two_questions_is_a_format_error() {
+    let mut bytes = query("example.org", TYPE::A);
+    bytes.extend_from_within(12..);
+    bytes[5] = 2;
+    let Action::Respond(response) = respond(&bytes, &zones(), CLIENT) else { panic!("no response") };
+    assert_eq!(Packet::parse(&response).unwrap().rcode(), RCODE::FormatError);
 }
 
 #[test]
 fn later_version_of_edns_is_refused() {
     let bytes = query("web.jobs.mesos", TYPE::A);
     let mut packet = Packet::parse(&bytes).unwrap();
-    *packet.opt_mut() = Some(OPT { opt_codes: Vec::new(), udp_packet_size: 512, version: 0 });
+    *packet.opt_mut() = Some(OPT { opt_codes: Vec::new(), udp_packet_size: 512, version: 0, flags: 0 });
     let mut bytes = packet.build_bytes_vec().unwrap();
     let version = bytes.len() - 5;
     bytes[version] = 1;
