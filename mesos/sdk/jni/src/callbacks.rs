@@ -1,13 +1,14 @@
 //! Delivery of events to Java, on one daemon thread per driver.
 
-use jni::JNIEnv;
-use jni::objects::{JObject, JValueOwned, WeakRef};
+use jni::objects::JObject;
+use jni::refs::Weak;
+use jni::{Env, JValueOwned};
 use mesos_api::{Message, protobuf};
 use tracing::error;
 
 use crate::convert::{FRAME_SIZE, STRING, new_list, new_message};
-use crate::jvm;
 use crate::native::{Exception, Result, guard};
+use crate::{jvm, members};
 
 /// A method's name, and its arguments after the driver.
 pub(crate) type Callback = (&'static str, Vec<Argument>);
@@ -28,7 +29,7 @@ pub(crate) fn proto(name: &str, message: &impl Message) -> Argument {
 
 impl Argument {
     /// Returns the Java value and its type descriptor.
-    fn into_java<'j>(self, env: &mut JNIEnv<'j>) -> Result<(JValueOwned<'j>, String)> {
+    fn into_java<'j>(self, env: &mut Env<'j>) -> Result<(JValueOwned<'j>, String)> {
         Ok(match self {
             Self::Message(class, bytes) => (new_message(env, &class, &bytes)?.into(), format!("L{class};")),
             Self::List(items) => {
@@ -49,24 +50,23 @@ pub(crate) struct Receiver {
     /// The type descriptor of each callback's first argument.
     pub(crate) driver: &'static str,
     /// Called with the driver after a callback has thrown an exception.
-    pub(crate) on_exception: fn(&mut JNIEnv<'_>, &JObject<'_>) -> Result<()>,
+    pub(crate) on_exception: fn(&mut Env<'_>, &JObject<'_>) -> Result<()>,
 }
 
 impl Receiver {
     /// Delivers callbacks until they end or the driver has been garbage collected.
     pub(crate) fn spawn(
         &'static self,
-        env: &mut JNIEnv<'_>,
+        env: &mut Env<'_>,
         driver: &JObject<'_>,
         mut callbacks: impl Iterator<Item = Callback> + Send + 'static,
     ) -> Result<()> {
         let vm = env.get_java_vm()?;
-        let driver = env.new_weak_ref(driver)?.ok_or_else(|| Exception::state("the driver is null"))?;
+        let driver = env.new_weak_ref(driver)?;
         let run = move || {
-            let attached = vm.attach_current_thread_as_daemon().map_err(Exception::from);
-            if let Err(error) =
-                attached.and_then(|mut env| self.deliver_all(&mut env, &driver, &mut callbacks))
-            {
+            // The weak reference is deleted while the thread is still attached.
+            let delivered = jvm::as_daemon(&vm, move |env| self.deliver_all(env, &driver, &mut callbacks));
+            if let Err(error) = delivered {
                 error!(?error, "failed to deliver callbacks");
             }
         };
@@ -80,8 +80,8 @@ impl Receiver {
 
     fn deliver_all(
         &self,
-        env: &mut JNIEnv<'_>,
-        driver: &WeakRef,
+        env: &mut Env<'_>,
+        driver: &Weak<JObject<'static>>,
         callbacks: &mut dyn Iterator<Item = Callback>,
     ) -> Result<()> {
         jvm::set_context_loader(env)?;
@@ -95,26 +95,21 @@ impl Receiver {
         Ok(())
     }
 
-    pub(crate) fn deliver(
-        &self,
-        env: &mut JNIEnv<'_>,
-        driver: &JObject<'_>,
-        callback: Callback,
-    ) -> Result<()> {
+    pub(crate) fn deliver(&self, env: &mut Env<'_>, driver: &JObject<'_>, callback: Callback) -> Result<()> {
         if guard(env, |env| self.call(env, driver, callback)).is_some() {
             return Ok(());
         }
-        env.exception_describe()?;
-        env.exception_clear()?;
+        env.exception_describe();
+        env.exception_clear();
         (self.on_exception)(env, driver)
     }
 
-    fn call(&self, env: &mut JNIEnv<'_>, driver: &JObject<'_>, (method, arguments): Callback) -> Result<()> {
-        let receiver = env.get_field(driver, self.field.0, self.field.1)?.l()?;
+    fn call(&self, env: &mut Env<'_>, driver: &JObject<'_>, (method, arguments): Callback) -> Result<()> {
+        let receiver = members::get_field(env, driver, self.field.0, self.field.1)?.l()?;
         let (values, types): (Vec<_>, String) =
             arguments.into_iter().map(|it| it.into_java(env)).collect::<Result<_>>()?;
         let arguments: Vec<_> =
             [driver.into()].into_iter().chain(values.iter().map(JValueOwned::borrow)).collect();
-        Ok(env.call_method(receiver, method, format!("({}{types})V", self.driver), &arguments)?.v()?)
+        Ok(members::call(env, &receiver, method, &format!("({}{types})V", self.driver), &arguments)?.v()?)
     }
 }

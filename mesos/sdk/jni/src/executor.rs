@@ -1,6 +1,6 @@
 //! `MesosExecutorDriver`.
 
-use jni::JNIEnv;
+use jni::Env;
 use jni::objects::JObject;
 use mesos_driver::{ExecutorConfig, ExecutorDriver, ExecutorEvent, Status};
 
@@ -38,7 +38,7 @@ fn callback(event: ExecutorEvent) -> Callback {
 }
 
 fn with<'j>(
-    env: &mut JNIEnv<'j>,
+    env: &mut Env<'j>,
     this: &JObject<'_>,
     action: impl FnOnce(&ExecutorDriver) -> Status,
 ) -> Result<JObject<'j>> {

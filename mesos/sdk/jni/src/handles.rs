@@ -7,10 +7,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
-use jni::JNIEnv;
 use jni::objects::JObject;
+use jni::strings::JNIString;
+use jni::{Env, jni_sig};
 use parking_lot::Mutex;
 
+use crate::members;
 use crate::native::{Exception, Result};
 
 static OBJECTS: Mutex<BTreeMap<i64, Arc<dyn Any + Send + Sync>>> = Mutex::new(BTreeMap::new());
@@ -41,16 +43,16 @@ impl<T: Any + Send + Sync> Field<T> {
         Self(name, std::marker::PhantomData)
     }
 
-    pub(crate) fn set(&self, env: &mut JNIEnv<'_>, owner: &JObject<'_>, object: T) -> Result<()> {
-        Ok(env.set_field(owner, self.0, "J", insert(Arc::new(object)).into())?)
+    pub(crate) fn set(&self, env: &mut Env<'_>, owner: &JObject<'_>, object: T) -> Result<()> {
+        Ok(env.set_field(owner, JNIString::new(self.0), jni_sig!("J"), insert(Arc::new(object)).into())?)
     }
 
-    pub(crate) fn get(&self, env: &mut JNIEnv<'_>, owner: &JObject<'_>) -> Result<Arc<T>> {
-        lookup(env.get_field(owner, self.0, "J")?.j()?)
+    pub(crate) fn get(&self, env: &mut Env<'_>, owner: &JObject<'_>) -> Result<Arc<T>> {
+        lookup(members::get_field(env, owner, self.0, "J")?.j()?)
     }
 
-    pub(crate) fn free(&self, env: &mut JNIEnv<'_>, owner: &JObject<'_>) -> Result<()> {
-        remove(env.get_field(owner, self.0, "J")?.j()?);
+    pub(crate) fn free(&self, env: &mut Env<'_>, owner: &JObject<'_>) -> Result<()> {
+        remove(members::get_field(env, owner, self.0, "J")?.j()?);
         Ok(())
     }
 }

@@ -10,6 +10,7 @@ mod handles;
 mod jvm;
 mod local;
 mod log;
+mod members;
 mod native;
 mod runtime;
 mod scheduler;

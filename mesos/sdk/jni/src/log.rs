@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use jni::JNIEnv;
+use jni::Env;
 use jni::objects::JObject;
 use libprocess::{Future, Upid};
 use mesos_coordination::{Group, ZooKeeperUrl};
@@ -14,7 +14,7 @@ use crate::convert::{bytes, collection, duration, new_list, string};
 use crate::handles::Field;
 use crate::native::{Exception, Result, natives};
 use crate::state::zookeeper_options;
-use crate::{jvm, runtime};
+use crate::{members, runtime};
 
 const READ_FAILED: &str = "org/apache/mesos/Log$OperationFailedException";
 const WRITE_FAILED: &str = "org/apache/mesos/Log$WriterFailedException";
@@ -74,12 +74,12 @@ impl Drop for Replica {
     }
 }
 
-fn position(env: &mut JNIEnv<'_>, position: &JObject<'_>) -> Result<u64> {
-    Ok(env.get_field(position, "value", "J")?.j()?.cast_unsigned())
+fn position(env: &mut Env<'_>, position: &JObject<'_>) -> Result<u64> {
+    Ok(members::get_field(env, position, "value", "J")?.j()?.cast_unsigned())
 }
 
-fn new_position<'j>(env: &mut JNIEnv<'j>, position: u64) -> Result<JObject<'j>> {
-    jvm::new_object(env, "org/apache/mesos/Log$Position", "(J)V", &[position.cast_signed().into()])
+fn new_position<'j>(env: &mut Env<'j>, position: u64) -> Result<JObject<'j>> {
+    members::new_object(env, "org/apache/mesos/Log$Position", "(J)V", &[position.cast_signed().into()])
 }
 
 /// Waits for an operation, whose failure becomes an exception of the class `failure`.
@@ -90,7 +90,7 @@ fn wait<T: Send + 'static>(operation: Future<T>, timeout: Duration, failure: &'s
 }
 
 fn read_position<'j>(
-    env: &mut JNIEnv<'j>,
+    env: &mut Env<'j>,
     this: &JObject<'_>,
     operation: fn(&Reader) -> Future<u64>,
     timeout: Duration,
@@ -99,7 +99,7 @@ fn read_position<'j>(
     new_position(env, position)
 }
 
-fn written<'j>(env: &mut JNIEnv<'j>, write: Future<Option<u64>>, timeout: Duration) -> Result<JObject<'j>> {
+fn written<'j>(env: &mut Env<'j>, write: Future<Option<u64>>, timeout: Duration) -> Result<JObject<'j>> {
     let position = wait(write, timeout, WRITE_FAILED)?;
     new_position(env, position.ok_or_else(|| Exception::new(WRITE_FAILED, "Exclusive write promise lost"))?)
 }
@@ -148,7 +148,7 @@ natives! { "Log_00024Reader", |env, this|
         new_list(env, entries, |env, entry| {
             let (position, data) = (new_position(env, entry.position)?, env.byte_array_from_slice(&entry.data)?);
             let arguments = [(&position).into(), (&data).into()];
-            jvm::new_object(env, "org/apache/mesos/Log$Entry", "(Lorg/apache/mesos/Log$Position;[B)V", &arguments)
+            members::new_object(env, "org/apache/mesos/Log$Entry", "(Lorg/apache/mesos/Log$Position;[B)V", &arguments)
         })
     }
 

@@ -3,11 +3,11 @@
 use std::fmt::Display;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use jni::JNIEnv;
 use jni::errors::Error;
 use jni::objects::JThrowable;
+use jni::{Env, EnvUnowned, Outcome};
 
-use crate::jvm;
+use crate::members;
 
 pub(crate) type Result<T> = std::result::Result<T, Exception>;
 
@@ -35,13 +35,17 @@ impl Exception {
         Self::new("java/util/concurrent/TimeoutException", format!("Timed out waiting for {operation}"))
     }
 
-    fn throw(self, env: &mut JNIEnv<'_>) -> Result<()> {
-        if !env.exception_check()? {
-            let (class, message) = (jvm::class(env, self.class)?, env.new_string(self.message)?);
-            let exception = env.new_object(&class, "(Ljava/lang/String;)V", &[(&message).into()])?;
-            env.throw(JThrowable::from(exception))?;
+    fn throw(self, env: &mut Env<'_>) -> Result<()> {
+        if env.exception_check() {
+            return Ok(());
         }
-        Ok(())
+        let message = env.new_string(self.message)?;
+        let exception = members::new_object(env, self.class, "(Ljava/lang/String;)V", &[(&message).into()])?;
+        let exception = env.cast_local::<JThrowable<'_>>(exception)?;
+        match env.throw(exception) {
+            Ok(()) | Err(Error::JavaException) => Ok(()),
+            Err(error) => Err(error.into()),
+        }
     }
 }
 
@@ -55,15 +59,23 @@ impl From<Error> for Exception {
 }
 
 /// Runs `body`. If it fails or panics, leaves an exception pending and returns `None`.
-pub(crate) fn guard<'j, T>(
-    env: &mut JNIEnv<'j>,
-    body: impl FnOnce(&mut JNIEnv<'j>) -> Result<T>,
-) -> Option<T> {
+pub(crate) fn guard<'j, T>(env: &mut Env<'j>, body: impl FnOnce(&mut Env<'j>) -> Result<T>) -> Option<T> {
     let result = catch_unwind(AssertUnwindSafe(|| body(env)));
     let result =
         result.unwrap_or_else(|_| Err(Exception::state("libmesos panicked; see its standard error")));
     // If throwing fails, the JVM has raised an exception of its own.
     result.map_err(|exception| exception.throw(env)).ok()
+}
+
+/// Runs the body of a native method under [`guard`]. Java ignores the default value that a failure returns.
+pub(crate) fn enter<'j, T: Default>(
+    mut env: EnvUnowned<'j>,
+    body: impl FnOnce(&mut Env<'j>) -> Result<T>,
+) -> T {
+    match env.with_env(|env| Ok::<_, Error>(guard(env, body))).into_outcome() {
+        Outcome::Ok(Some(value)) => value,
+        _ => T::default(),
+    }
 }
 
 /// Exports native methods of a class in `org.apache.mesos`. Names are in JNI's escaped form, and an overloaded
@@ -76,12 +88,12 @@ macro_rules! natives {
             // SAFETY: only the JVM looks up symbols with this prefix, and the signature is that of the Java method.
             #[unsafe(export_name = concat!("Java_org_apache_mesos_", $class, "_", $method))]
             extern "system" fn method<'j>(
-                mut env: jni::JNIEnv<'j>,
+                env: jni::EnvUnowned<'j>,
                 this: jni::objects::JObject<'j>,
                 $($argument: $type),*
             ) $(-> $output)? {
                 let $this = &this;
-                $crate::native::guard(&mut env, |$env| $body).unwrap_or_default()
+                $crate::native::enter(env, |$env| $body)
             }
         };
     )*};

@@ -2,7 +2,7 @@
 
 pub(crate) mod config;
 
-use jni::JNIEnv;
+use jni::Env;
 use jni::objects::JObject;
 use jni::sys::jboolean;
 use mesos_api::v1::offer::{Operation, operation};
@@ -59,7 +59,7 @@ fn callback(event: SchedulerEvent) -> Callback {
 }
 
 fn with<'j>(
-    env: &mut JNIEnv<'j>,
+    env: &mut Env<'j>,
     this: &JObject<'_>,
     action: impl FnOnce(&SchedulerDriver) -> Status,
 ) -> Result<JObject<'j>> {
@@ -67,12 +67,12 @@ fn with<'j>(
     new_status(env, status)
 }
 
-fn send<'j>(env: &mut JNIEnv<'j>, this: &JObject<'_>, call: Call) -> Result<JObject<'j>> {
+fn send<'j>(env: &mut Env<'j>, this: &JObject<'_>, call: Call) -> Result<JObject<'j>> {
     with(env, this, |driver| driver.send(call))
 }
 
 fn launch<'j>(
-    env: &mut JNIEnv<'j>,
+    env: &mut Env<'j>,
     this: &JObject<'_>,
     offer_ids: Vec<OfferId>,
     [tasks, filters]: [JObject<'_>; 2],
@@ -89,7 +89,7 @@ fn launch<'j>(
 
 /// Sends a call for the listed roles. An empty list means no role here, but all roles in a call.
 fn for_roles<'j>(
-    env: &mut JNIEnv<'j>,
+    env: &mut Env<'j>,
     this: &JObject<'_>,
     roles: &JObject<'_>,
     call: fn(Vec<String>) -> Call,
@@ -99,7 +99,7 @@ fn for_roles<'j>(
 }
 
 fn update<'j>(
-    env: &mut JNIEnv<'j>,
+    env: &mut Env<'j>,
     this: &JObject<'_>,
     [info, roles, constraints]: [JObject<'_>; 3],
 ) -> Result<JObject<'j>> {
@@ -128,7 +128,7 @@ natives! { "MesosSchedulerDriver", |env, this|
         new_status(env, status)
     }
 
-    fn "stop" => (failover: jboolean) -> JObject<'j> { with(env, this, |driver| driver.stop(failover != 0)) }
+    fn "stop" => (failover: jboolean) -> JObject<'j> { with(env, this, |driver| driver.stop(failover)) }
 
     fn "abort" => () -> JObject<'j> { with(env, this, SchedulerDriver::abort) }
 

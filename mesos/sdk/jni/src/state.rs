@@ -3,7 +3,7 @@
 mod future;
 
 use future::{Pending, Value};
-use jni::JNIEnv;
+use jni::Env;
 use jni::objects::JObject;
 use mesos_state::{LogStorage, State, Variable};
 use mesos_state_backends::{LevelDbStorage, ZooKeeperOptions, ZooKeeperStorage};
@@ -12,13 +12,13 @@ use crate::convert::{bytes, duration, nullable, string};
 use crate::handles::Field;
 use crate::log::{REPLICA, Replica};
 use crate::native::{Exception, Result, natives};
-use crate::{jvm, runtime};
+use crate::{members, runtime};
 
 const STATE: Field<State> = Field::new("__state");
 const VARIABLE: Field<Variable> = Field::new("__variable");
 
 pub(crate) fn zookeeper_options(
-    env: &mut JNIEnv<'_>,
+    env: &mut Env<'_>,
     servers: &JObject<'_>,
     (timeout, unit): (i64, &JObject<'_>),
     znode: &JObject<'_>,
@@ -32,8 +32,8 @@ pub(crate) fn zookeeper_options(
     })
 }
 
-fn new_variable<'j>(env: &mut JNIEnv<'j>, variable: Variable) -> Result<JObject<'j>> {
-    let object = jvm::new_object(env, "org/apache/mesos/state/Variable", "()V", &[])?;
+fn new_variable<'j>(env: &mut Env<'j>, variable: Variable) -> Result<JObject<'j>> {
+    let object = members::new_object(env, "org/apache/mesos/state/Variable", "()V", &[])?;
     VARIABLE.set(env, &object, variable)?;
     Ok(object)
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use jni::JNIEnv;
+use jni::Env;
 use jni::objects::JObject;
 use mesos_api::v1;
 use mesos_driver::SchedulerConfig;
@@ -34,31 +34,27 @@ stout::flags! {
     }
 }
 
-pub(crate) fn master(env: &mut JNIEnv<'_>, this: &JObject<'_>) -> Result<String> {
+pub(crate) fn master(env: &mut Env<'_>, this: &JObject<'_>) -> Result<String> {
     local::resolve(field(env, this, "master", STRING, string)?)
 }
 
 /// `protos` is the class that contains the object's message types.
-pub(crate) fn credential(
-    env: &mut JNIEnv<'_>,
-    this: &JObject<'_>,
-    protos: &str,
-) -> Result<Option<Credential>> {
-    let Some(value) = optional_field(env, this, "credential", &format!("L{protos}$Credential;"))? else {
+pub(crate) fn credential(env: &mut Env<'_>, this: &JObject<'_>, protos: &str) -> Result<Option<Credential>> {
+    let Some(value) = optional_field(env, this, "credential", &format!("L{protos}$Credential;")) else {
         return Ok(None);
     };
     let v1::Credential { principal, secret } = message(env, &value.l()?)?;
     Ok(Some(Credential { principal, secret: secret.unwrap_or_default() }))
 }
 
-pub(crate) fn read(env: &mut JNIEnv<'_>, this: &JObject<'_>, protos: &str) -> Result<SchedulerConfig> {
+pub(crate) fn read(env: &mut Env<'_>, this: &JObject<'_>, protos: &str) -> Result<SchedulerConfig> {
     let framework = field(env, this, "framework", &format!("L{protos}$FrameworkInfo;"), message)?;
     let mut config = SchedulerConfig::new(master(env, this)?, framework);
     config.credential = credential(env, this, protos)?;
-    if let Some(implicit) = optional_field(env, this, "implicitAcknowledgements", "Z")? {
+    if let Some(implicit) = optional_field(env, this, "implicitAcknowledgements", "Z") {
         config.implicit_acknowledgements = implicit.z()?;
     }
-    if let Some(roles) = optional_field(env, this, "suppressedRoles", "Ljava/util/Collection;")? {
+    if let Some(roles) = optional_field(env, this, "suppressedRoles", "Ljava/util/Collection;") {
         config.suppressed_roles = collection(env, &roles.l()?, string)?;
     }
     let flags: DriverFlags = runtime::variables("MESOS_").map_err(Exception::state)?;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use jni::JNIEnv;
+use jni::Env;
 use jni::objects::JObject;
 use jni::sys::{JNI_FALSE, jboolean};
 use libprocess::Future;
@@ -14,6 +14,7 @@ use parking_lot::{Condvar, Mutex};
 use super::new_variable;
 use crate::convert::{duration, new_list};
 use crate::handles::{self, Field};
+use crate::members;
 use crate::native::{Exception, Result, natives};
 
 const PENDING: Field<Pending> = Field::new("future");
@@ -45,7 +46,7 @@ impl Pending {
     }
 
     fn is_done(&self) -> jboolean {
-        self.outcome.lock().is_some().into()
+        self.outcome.lock().is_some()
     }
 
     fn wait(&self, timeout: Duration) -> Result<Value> {
@@ -55,21 +56,18 @@ impl Pending {
         outcome.map_err(|error| Exception::new("java/util/concurrent/ExecutionException", error))
     }
 
-    fn get<'j>(&self, timeout: Duration, env: &mut JNIEnv<'j>) -> Result<JObject<'j>> {
+    fn get<'j>(&self, timeout: Duration, env: &mut Env<'j>) -> Result<JObject<'j>> {
         match self.wait(timeout)? {
             Value::Variable(Some(variable)) => new_variable(env, variable),
             Value::Variable(None) => Ok(JObject::null()),
-            Value::Boolean(value) => Ok(env
-                .call_static_method(
-                    "java/lang/Boolean",
-                    "valueOf",
-                    "(Z)Ljava/lang/Boolean;",
-                    &[value.into()],
-                )?
-                .l()?),
+            Value::Boolean(value) => {
+                let signature = "(Z)Ljava/lang/Boolean;";
+                Ok(members::call_static(env, "java/lang/Boolean", "valueOf", signature, &[value.into()])?
+                    .l()?)
+            }
             Value::Names(names) => {
                 let list = new_list(env, names, |env, name| Ok(env.new_string(name)?.into()))?;
-                Ok(env.call_method(list, "iterator", "()Ljava/util/Iterator;", &[])?.l()?)
+                Ok(members::call(env, &list, "iterator", "()Ljava/util/Iterator;", &[])?.l()?)
             }
         }
     }
