@@ -44,7 +44,7 @@ impl Routes {
     /// matches only itself, so a process's root route is not a catch-all.
     pub(crate) fn find(&self, path: &str) -> Option<Arc<Endpoint>> {
         let tree = self.tree.read();
-        let path = path.strip_prefix('/').unwrap_or(path);
+        let path = path.trim_prefix('/');
         // A trailing slash denotes a subpath, so it does not match the same path without the slash.
         let Some(directory) = path.strip_suffix('/') else { return tree.find(path).map(|(found, _)| found) };
         tree.find(directory).and_then(|(found, whole)| (!whole || found.route.directory).then_some(found))
@@ -66,7 +66,7 @@ impl Routes {
 
 /// Returns the parameter name, if the path segment has the form `{name}`.
 fn parameter(part: &str) -> Option<&str> {
-    part.strip_prefix('{')?.strip_suffix('}').filter(|name| !name.is_empty())
+    part.strip_circumfix('{', '}').filter(|name| !name.is_empty())
 }
 
 #[cfg(test)]

@@ -99,7 +99,7 @@ fn find(root: &Path, below: &str) -> io::Result<Lookup> {
     if !relative.components().all(|part| matches!(part, Component::Normal(_))) {
         return Err(io::ErrorKind::NotFound.into());
     }
-    let top = relative.as_os_str().is_empty();
+    let top = relative.is_empty();
     let mut path = if top { root.clone() } else { root.join(relative) }.canonicalize()?;
     let is_directory = path.is_dir();
     if is_directory {

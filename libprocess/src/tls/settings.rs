@@ -171,7 +171,7 @@ impl<F: Fn(&str) -> Option<String>> Variables<F> {
 
     fn path(&self, name: &str) -> Option<PathBuf> {
         // Accept the `file://` prefix, as flags do.
-        self.get(name).map(|path| PathBuf::from(path.strip_prefix("file://").unwrap_or(&path)))
+        self.get(name).map(|path| PathBuf::from(path.trim_prefix("file://")))
     }
 
     fn flag(&self, name: &str, default: bool) -> Result<bool, TlsError> {

@@ -38,7 +38,7 @@ impl Service for Sample {
     }
 
     fn route(&self, request: Box<Request>) -> Reply {
-        let route = request.path.strip_prefix("/master").unwrap_or(&request.path).to_owned();
+        let route = request.path.trim_prefix("/master").to_owned();
         match route.as_str() {
             "/api/v1" if request.method != Method::POST => {
                 Response::method_not_allowed(&["POST"], &request.method).into()

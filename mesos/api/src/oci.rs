@@ -135,7 +135,7 @@ impl ProcessOptions {
 #[must_use]
 pub fn signal_number(text: &str) -> Option<i32> {
     let text = text.trim().to_ascii_uppercase();
-    let name = text.strip_prefix("SIG").unwrap_or(&text);
+    let name = text.trim_prefix("SIG");
     let (_, number) =
         SIGNALS.into_iter().zip(1..).find(|(known, number)| *known == name || text.parse() == Ok(*number))?;
     Some(number)

@@ -43,7 +43,7 @@ impl Address {
         let (host, port) = authority.rsplit_once(':')?;
         port.parse::<u16>().ok().filter(|port| *port != 0)?;
         let is_name = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
-        match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
+        match host.strip_circumfix('[', ']') {
             Some(host) => host.parse::<std::net::Ipv6Addr>().ok().map(drop),
             None => (!host.is_empty() && host.chars().all(is_name)).then_some(()),
         }
@@ -55,7 +55,7 @@ impl FromStr for Address {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (scheme, rest) = text.split_once("://").unwrap_or((libprocess::tls::scheme(), text));
-        let authority = rest.strip_suffix('/').unwrap_or(rest);
+        let authority = rest.trim_suffix('/');
         let good = matches!(scheme, "http" | "https") && Self::check(authority).is_some();
         if !good {
             return Err(format!(

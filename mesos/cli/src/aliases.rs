@@ -4,7 +4,7 @@
 pub(crate) fn expand(mut arguments: Vec<String>) -> Vec<String> {
     let name =
         arguments.first().and_then(|path| path.rsplit(std::path::is_separator).next()).unwrap_or_default();
-    let command = match name.strip_suffix(std::env::consts::EXE_SUFFIX).unwrap_or(name) {
+    let command = match name.trim_suffix(std::env::consts::EXE_SUFFIX) {
         "mesos-master" => "master",
         "mesos-agent" | "mesos-slave" => "agent",
         "mesos-local" => "local",

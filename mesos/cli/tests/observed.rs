@@ -26,7 +26,7 @@ fn tests_of(file: &Path, module: &str) -> BTreeSet<String> {
         if line == "#[test]" {
             let name = lines.next().and_then(|line| line.strip_prefix("fn ")?.split('(').next());
             names.insert(format!("{module}::{}", name.expect("the name of a test")));
-        } else if let Some(name) = line.strip_prefix("mod ").and_then(|rest| rest.strip_suffix(';')) {
+        } else if let Some(name) = line.strip_circumfix("mod ", ';') {
             let inner = file.with_extension("").join(format!("{name}.rs"));
             names.extend(tests_of(&inner, &format!("{module}::{name}")));
         }

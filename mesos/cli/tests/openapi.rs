@@ -69,7 +69,7 @@ fn content(payload: &Value) -> Value {
 
 fn operation(path: &str, endpoint: &Value, described: &Value) -> Value {
     let parameter = |name: &Value, place: &str, required: bool| json!({ "name": name, "in": place, "required": required, "schema": { "type": "string" } });
-    let in_path = path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
+    let in_path = path.split('/').filter_map(|part| part.strip_circumfix('{', '}'));
     let mut parameters: Vec<_> = in_path.map(|name| parameter(&name.into(), "path", true)).collect();
     for (field, required) in [("required_query", true), ("query", false)] {
         parameters.extend(

@@ -137,7 +137,7 @@ pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
     if path.is_dir() {
         return Ok(());
     }
-    if let Some(parent) = path.parent().filter(|parent| !parent.as_os_str().is_empty()) {
+    if let Some(parent) = path.parent().filter(|parent| !parent.is_empty()) {
         create_dir_durable(parent)?;
     }
     match fs::create_dir(path) {
@@ -204,7 +204,7 @@ pub fn sync_dir(path: impl AsRef<Path>) -> io::Result<()> {
 
 fn sync_parent(path: &Path) -> io::Result<()> {
     match path.parent() {
-        Some(parent) if !parent.as_os_str().is_empty() => sync_dir(parent),
+        Some(parent) if !parent.is_empty() => sync_dir(parent),
         _ => sync_dir("."),
     }
 }

@@ -327,7 +327,7 @@ impl<T: Element> FromStr for IntervalSet<T> {
     fn from_str(text: &str) -> Result<Self, ParseIntervalError> {
         let error = |part: &str| ParseIntervalError { text: text.to_owned(), part: part.trim().to_owned() };
         let trimmed = text.trim();
-        let inner = trimmed.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+        let inner = trimmed.strip_circumfix('[', ']');
         let inner = inner.ok_or_else(|| error(trimmed))?;
         if inner.trim().is_empty() {
             return Ok(IntervalSet::new());

@@ -24,7 +24,7 @@ fn is_valid(value: &str) -> bool {
         Some((host, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => host,
         _ => value,
     };
-    let Some(literal) = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) else {
+    let Some(literal) = host.strip_circumfix('[', ']') else {
         return is_name(host);
     };
     // Some clients include the zone of a link-local address.

@@ -76,7 +76,7 @@ pub(super) fn may_be_acceptance(bytes: &[u8]) -> bool {
 /// Returns the heartbeat timeout in an acceptance.
 pub(super) fn parse_acceptance(bytes: &[u8]) -> Option<Duration> {
     let text = std::str::from_utf8(bytes).ok()?;
-    parse_timeout(text.strip_prefix(ACCEPTANCE_START)?.strip_suffix(ACCEPTANCE_END)?)
+    parse_timeout(text.strip_circumfix(ACCEPTANCE_START, ACCEPTANCE_END)?)
 }
 
 /// A message that manages the connection on which it is sent.

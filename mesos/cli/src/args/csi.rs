@@ -40,7 +40,7 @@ fn positive_duration(text: &str) -> Result<Duration, &'static str> {
 }
 
 fn socket(text: &str) -> Result<PathBuf, &'static str> {
-    match text.strip_prefix("unix://").unwrap_or(text) {
+    match text.trim_prefix("unix://") {
         path if path.starts_with('/') => Ok(PathBuf::from(path)),
         _ => Err("expected unix:///PATH"),
     }

@@ -123,7 +123,7 @@ pub(super) async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -
         let start = begin.saturating_sub(BLOCK_BYTES);
         let (block, _) = sandbox.read_ahead(path, start, begin - start).await?;
         // A trailing newline terminates the last line and does not start a new one.
-        let body = if begin == end { block.strip_suffix(b"\n").unwrap_or(&block) } else { &block };
+        let body = if begin == end { block.trim_suffix(b"\n") } else { &block };
         match last_breaks(body, wanted) {
             Ok(at) => return Ok((start + at as u64, end)),
             Err(found) => wanted -= found,

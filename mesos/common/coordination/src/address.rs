@@ -63,7 +63,7 @@ fn literal(text: &str) -> Result<MasterAddress, AddressError> {
     if ZooKeeperUrl::has_scheme(text) {
         return Ok(MasterAddress::ZooKeeper(text.parse()?));
     }
-    let address = text.strip_prefix("master@").unwrap_or(text);
+    let address = text.trim_prefix("master@");
     let is_address = address.rsplit_once(':').is_some_and(|(host, port)| {
         !host.is_empty() && !host.contains(['/', '@', ' ']) && port.parse::<u16>().is_ok_and(|port| port != 0)
     });

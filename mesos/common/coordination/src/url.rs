@@ -96,7 +96,7 @@ impl FromStr for ZooKeeperUrl {
             return Err(invalid("the text before the '@' is not user:password"));
         }
         let uses_sasl = path.ends_with(SASL_OPTION);
-        let path = path.strip_suffix(SASL_OPTION).unwrap_or(path).trim_end_matches('/');
+        let path = path.trim_suffix(SASL_OPTION).trim_end_matches('/');
         if path.contains("?sasl=") {
             return Err(invalid("the only SASL mechanism is digest-md5"));
         }
@@ -127,7 +127,7 @@ fn server(text: &str) -> Result<String, UrlError> {
         None => (text, PORT),
     };
     let is_name = !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
-    let ip = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
+    let ip = host.strip_circumfix('[', ']');
     if is_name || ip.is_some_and(|ip| ip.parse::<std::net::Ipv6Addr>().is_ok()) {
         return Ok(format!("{host}:{port}"));
     }

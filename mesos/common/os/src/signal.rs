@@ -81,7 +81,7 @@ impl FromStr for Signal {
     /// Parses a number, or a name in any case and with or without `SIG`.
     fn from_str(text: &str) -> Result<Self, String> {
         let name = text.to_ascii_uppercase();
-        let name = name.strip_prefix("SIG").unwrap_or(&name);
+        let name = name.trim_prefix("SIG");
         let named = (1..).zip(SIGNALS).find(|(_, (known, _))| *known == name).map(|(number, _)| number);
         named.or(text.parse().ok()).and_then(Self::new).ok_or_else(|| format!("unknown signal '{text}'"))
     }

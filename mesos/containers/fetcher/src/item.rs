@@ -86,13 +86,13 @@ fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
             uri.strip_prefix("file:").map_or_else(|| Style::NATIVE.local_path(uri).into(), decoded_path);
         return match frameworks_home {
             _ if path.has_root() => Ok(Source::Local(path)),
-            Some(home) if !home.as_os_str().is_empty() => Ok(Source::Local(home.join(path))),
+            Some(home) if !home.is_empty() => Ok(Source::Local(home.join(path))),
             _ => Err("a relative path requires --frameworks_home".into()),
         };
     };
     match scheme.to_ascii_lowercase().as_str() {
         "file" => {
-            let path = decoded_path(rest.strip_prefix("localhost").unwrap_or(rest));
+            let path = decoded_path(rest.trim_prefix("localhost"));
             if !path.has_root() {
                 return Err("a file URI requires an absolute path".into());
             }
@@ -149,7 +149,7 @@ fn sandbox_relative(file: &str) -> Result<PathBuf, &'static str> {
             }
         }
     }
-    if path.as_os_str().is_empty() || file.ends_with('/') {
+    if path.is_empty() || file.ends_with('/') {
         Err("is empty or names a directory")
     } else {
         Ok(path)

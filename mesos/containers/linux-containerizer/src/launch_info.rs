@@ -205,7 +205,7 @@ pub(crate) struct RootedPath {
 
 impl RootedPath {
     pub(crate) fn new(root: impl Into<PathBuf>, path: impl Into<PathBuf>) -> Self {
-        let path = Some(path.into()).filter(|path| !path.as_os_str().is_empty());
+        let path = Some(path.into()).filter(|path| !path.is_empty());
         Self { root: root.into(), path: path.unwrap_or_else(|| ".".into()) }
     }
 

@@ -33,7 +33,7 @@ pub(crate) fn copies(
     let response = wait(async move { service.prepare_logger(Request::new(request)).await })?;
     let response = logger.apply_failure_policy(response)?;
     let socket = |path: String| {
-        let path = Some(PathBuf::from(path)).filter(|path| !path.as_os_str().is_empty());
+        let path = Some(PathBuf::from(path)).filter(|path| !path.is_empty());
         match path {
             Some(path) if path.is_relative() => Err(format!(
                 "module '{}' returned the relative socket path {}: expected an absolute path",

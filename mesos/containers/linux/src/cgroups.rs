@@ -65,7 +65,7 @@ impl Cgroup {
             Ok(()) => self.inherit_cpuset(),
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                let parent = self.path.parent().filter(|parent| !parent.as_os_str().is_empty());
+                let parent = self.path.parent().filter(|parent| !parent.is_empty());
                 let Some(parent) = parent else {
                     return Err(KernelError::at("create cgroup", &self.path)(error));
                 };

@@ -75,6 +75,6 @@ fn option(parameter: &Node<'_>, file: &mut JobFile) -> Result<(), Error> {
 fn is_signal(text: &str) -> bool {
     let name = text.to_ascii_uppercase();
     let names = ["HUP", "INT", "QUIT", "KILL", "USR1", "USR2", "TERM", "WINCH", "PWR"];
-    names.contains(&name.strip_prefix("SIG").unwrap_or(&name))
+    names.contains(&name.trim_prefix("SIG"))
         || name.parse().is_ok_and(|number: u8| (1..=31).contains(&number))
 }

@@ -76,7 +76,7 @@ pub fn convert(text: &str) -> Result<Import, Error> {
     if text.len() > INPUT_BYTES_MAX {
         return Err(Error::TooLarge);
     }
-    let json = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let json = text.trim_prefix('\u{feff}');
     let value = serde_json::from_str(json).map_err(Error::syntax)?;
     document::convert(&value)
 }

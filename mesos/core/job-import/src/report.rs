@@ -84,7 +84,7 @@ impl Report {
     pub(crate) fn take(&self, root: &str) -> Vec<Omission> {
         let mut omitted = self.omitted.take();
         for omission in &mut omitted {
-            let relative = omission.field.strip_prefix(root).unwrap_or(&omission.field);
+            let relative = omission.field.trim_prefix(root);
             omission.field = relative.trim_start_matches('.').to_owned();
         }
         omitted

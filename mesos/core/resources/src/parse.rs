@@ -187,7 +187,7 @@ fn closing(text: &str) -> Option<usize> {
 
 /// Parses a list such as `[(STATIC,a),(DYNAMIC,a/b,principal)]`.
 fn reservations(list: &str) -> Option<Vec<ReservationInfo>> {
-    let mut rest = list.strip_prefix('[')?.strip_suffix(']')?;
+    let mut rest = list.strip_circumfix('[', ']')?;
     let mut all = Vec::new();
     while let Some(inner) = rest.strip_prefix('(') {
         let end = closing(inner)?;

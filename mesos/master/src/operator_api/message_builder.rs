@@ -38,7 +38,7 @@ impl<'a> MessageBuilder<'a> {
         match self.content_type {
             ContentType::Protobuf => text.extend_from_slice(&bytes),
             ContentType::Json => {
-                let members = bytes.strip_prefix(b"{").and_then(|rest| rest.strip_suffix(b"}"));
+                let members = bytes.strip_circumfix(b"{", b"}");
                 if let Some(members @ [_, ..]) = members {
                     text.extend_from_slice(members);
                     text.push(b',');

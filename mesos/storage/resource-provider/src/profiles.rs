@@ -88,7 +88,7 @@ impl ProfileSource {
 }
 
 fn parse_location(uri: &str) -> Result<Location, String> {
-    let path = uri.strip_prefix("file://").unwrap_or(uri);
+    let path = uri.trim_prefix("file://");
     if path.starts_with('/') {
         return Ok(Location::File(PathBuf::from(path)));
     }

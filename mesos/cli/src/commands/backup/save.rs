@@ -32,7 +32,7 @@ pub(super) async fn save(args: &Save) -> Result<()> {
     }
 
     // A backup that was interrupted must not look complete.
-    let parent = target.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let parent = target.parent().filter(|parent| !parent.is_empty()).unwrap_or(Path::new("."));
     let cannot_create = || format!("cannot create {}", target.display());
     stout::fs::create_dir_durable(parent).with_context(cannot_create)?;
     let staging =

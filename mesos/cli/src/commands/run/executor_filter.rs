@@ -72,7 +72,7 @@ impl ExecutorFilter {
 
     /// Returns the held-back text, unless it is the executor's termination message.
     pub(super) fn finish(self, message: &str) -> Vec<u8> {
-        let line = self.held.strip_suffix(b"\n").unwrap_or(&self.held);
+        let line = self.held.trim_suffix(b"\n");
         if line == message.as_bytes() { Vec::new() } else { self.held }
     }
 

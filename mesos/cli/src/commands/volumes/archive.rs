@@ -110,7 +110,7 @@ pub(super) async fn export(args: &Export) -> anyhow::Result<()> {
     }
     let mut interrupts = Interrupts::listen()?;
     let cannot_write = || format!("cannot write '{}'", file.display());
-    let directory = file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let directory = file.parent().filter(|parent| !parent.is_empty()).unwrap_or(Path::new("."));
     directory.metadata().with_context(cannot_write)?;
     let mut partial = tempfile::NamedTempFile::new_in(directory).with_context(cannot_write)?;
     let bytes = tokio::select! {

@@ -95,7 +95,7 @@ fn download(process: &mut FilesProcess, cx: &mut Context<FilesProcess>, request:
     let subject = subject_of(request.principal.as_ref());
     let opened = process.with(node.clone(), path, subject, |located| {
         let (file, size) = content::open(located, "download")?;
-        let path = if located.relative.as_os_str().is_empty() { &located.root } else { &located.relative };
+        let path = if located.relative.is_empty() { &located.root } else { &located.relative };
         let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
         Ok((file, size, name))
     });

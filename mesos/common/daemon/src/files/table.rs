@@ -87,7 +87,7 @@ impl Target {
     /// Resolves the path. Anything outside the attached path is reported as not found.
     pub(super) fn locate(&self) -> Result<Located, FilesError> {
         let root = canonical(&self.root)?;
-        let path = if self.rest.as_os_str().is_empty() {
+        let path = if self.rest.is_empty() {
             root.clone()
         } else {
             canonical(&crate::os::resolve(&root, &self.rest))?

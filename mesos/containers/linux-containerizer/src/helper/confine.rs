@@ -127,11 +127,11 @@ pub(super) fn in_root(path: &Path, missing: Missing) -> io::Result<PathHandle> {
 /// Resolves a path without following symlinks out of its root, or symlinks to the root if that is a nested
 /// sandbox.
 fn find(RootedPath { root, path }: &RootedPath, missing: Missing) -> Result<PathHandle, KernelError> {
-    if path.as_os_str().is_empty() {
+    if path.is_empty() {
         return PathHandle::at(root);
     }
     let found = sandbox::open_directory(root).and_then(|root| PathHandle::within(root, path, missing));
-    let whole = root.join(path.strip_prefix("/").unwrap_or(path));
+    let whole = root.join(path.trim_prefix("/"));
     found.map_err(|cause| KernelError::new("open", &whole, cause))
 }
 

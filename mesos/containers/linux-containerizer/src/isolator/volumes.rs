@@ -62,7 +62,7 @@ pub(crate) fn persistent(owner: &Record, path: &Path) -> Option<(RootedPath, boo
     owner.volumes.iter().rev().find_map(|volume| {
         let rest = path.strip_prefix(owner.directory.join(&volume.path)).ok()?;
         // The volume itself may be a device, which has no paths below it.
-        let place = match rest.as_os_str().is_empty() {
+        let place = match rest.is_empty() {
             true => RootedPath::at(&volume.directory),
             false => RootedPath::new(&volume.directory, rest),
         };

@@ -77,7 +77,7 @@ impl LinuxLauncher {
         let mut problems = Vec::new();
         for cgroup in children {
             let name = cgroup.path().file_name().and_then(|name| name.to_str()).unwrap_or_default();
-            let name = name.strip_suffix(SUFFIX).unwrap_or(name).to_owned();
+            let name = name.trim_suffix(SUFFIX).to_owned();
             let is_known = Id::from_names(vec![name.clone()]).is_none_or(|id| known.contains(&id));
             if is_known || supervised.contains(&name) {
                 continue;

@@ -57,7 +57,7 @@ fn directory_in_image(rootfs: &Path, path: &Path) -> Option<PathHandle> {
 fn prepare_entry(origin: &Record, path: &Path, in_image: Option<&PathHandle>, ids: &Ids) -> io::Result<()> {
     if let Some((place, is_read_only)) = persistent_volume(origin, path) {
         let found = resolve_links(&place.root)?.filter(|(_, found)| found.is_dir());
-        return match found.filter(|_| !is_read_only && place.path.as_os_str().is_empty()) {
+        return match found.filter(|_| !is_read_only && place.path.is_empty()) {
             Some((directory, _)) => {
                 prepare_persistent(&File::open(directory)?, is_shared(origin, path), in_image, ids)
             }

@@ -125,7 +125,7 @@ impl<'a> Layer<'a> {
     }
 
     fn exists_below(&self, path: &Path) -> Result<bool, UnpackError> {
-        let relative = path.strip_prefix(&self.resolver.root).unwrap_or(path);
+        let relative = path.trim_prefix(&self.resolver.root);
         Ok(self.resolver.lower(relative, false).map_err(write_error(path))?.is_some())
     }
 

@@ -44,7 +44,7 @@ pub(super) fn parse(text: &str) -> Result<Reference<'_>, &'static str> {
 
 fn is_host(text: &str) -> bool {
     let (host, port) = text.rsplit_once(':').filter(|_| !text.ends_with(']')).unwrap_or((text, "0"));
-    let ipv6 = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
+    let ipv6 = host.strip_circumfix('[', ']');
     let is_label = |label: &str| {
         !label.is_empty()
             && label.trim_matches('-') == label

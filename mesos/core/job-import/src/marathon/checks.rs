@@ -107,7 +107,7 @@ fn period(check: &Node<'_>, key: &str, default: u32) -> Result<Value, Error> {
 fn path(check: &Node<'_>) -> Result<String, Error> {
     let path = check.get("path")?.text()?.unwrap_or("/");
     let mut encoded = String::from("/");
-    for byte in path.strip_prefix('/').unwrap_or(path).bytes() {
+    for byte in path.trim_prefix('/').bytes() {
         if byte.is_ascii_graphic() {
             encoded.push(byte.into());
         } else {

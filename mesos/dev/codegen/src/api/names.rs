@@ -36,7 +36,7 @@ pub(crate) fn module(package: &str) -> String {
         "csi" => "csi::v0_1",
         "csi.v0" => "csi::v0_2",
         "csi.v1" => "csi::v1",
-        _ => package.strip_prefix("mesos.").unwrap_or(package),
+        _ => package.trim_prefix("mesos."),
     };
     format!("crate::{}", path.replace('.', "::"))
 }

@@ -79,7 +79,7 @@ impl Jobs {
                     return Ok(JobOutput::Discarded);
                 }
                 let target = volumes.target(&volume.id);
-                let root = format!("./{}", target.strip_prefix(&self.work_dir).unwrap_or(&target).display());
+                let root = format!("./{}", target.trim_prefix(&self.work_dir).display());
                 return Ok(JobOutput::Volume(CreatedVolume { volume, root }));
             }
             Job::CreateSnapshot(id) => {

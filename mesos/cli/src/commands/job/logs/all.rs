@@ -48,7 +48,7 @@ impl Labeler {
         if text.is_empty() {
             return text;
         }
-        [self.prefix.as_bytes(), text.strip_suffix(b"\n").unwrap_or(&text), b"\n"].concat()
+        [self.prefix.as_bytes(), text.trim_suffix(b"\n"), b"\n"].concat()
     }
 }
 

@@ -42,7 +42,7 @@ fn daemon(pid: u32) -> Option<DaemonProcess> {
 /// Returns the path at which this command reaches the file that another process has at `path`. The two differ
 /// if that process has other mounts, as in a container.
 fn as_seen_by(process: &Path, path: PathBuf) -> PathBuf {
-    let through_root = process.join("root").join(path.strip_prefix("/").unwrap_or(&path));
+    let through_root = process.join("root").join(path.trim_prefix("/"));
     let identity = |path: &Path| fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
     match identity(&through_root) {
         Some(file) if identity(&path) != Some(file) => through_root,

@@ -73,7 +73,7 @@ impl Seccomp {
         match (request.profile_name.as_deref().map(Path::new), request.unconfined()) {
             (None, true) if self.allows_unconfined => Ok(Filters::default()),
             (None, true) => Err("'seccomp.unconfined' is forbidden by --no-allow_unconfined_seccomp".into()),
-            (Some(_), false) if self.directory.as_os_str().is_empty() => {
+            (Some(_), false) if self.directory.is_empty() => {
                 Err("'seccomp.profile_name' requires --seccomp_config_dir".into())
             }
             (Some(name), false) if name.components().all(|part| matches!(part, Component::Normal(_))) => {
