@@ -1,6 +1,7 @@
 //! Writes messages; the generated code calls one method here for each field.
 
 use std::collections::BTreeMap;
+use std::fmt::NumBuffer;
 
 use super::{Dialect, EnumNames, base64, text};
 
@@ -203,7 +204,7 @@ macro_rules! integers {
     ($($integer:ty),*) => {$(
         impl WriteJson for $integer {
             fn write(&self, writer: &mut Writer) {
-                writer.out.extend_from_slice(itoa::Buffer::new().format(*self).as_bytes());
+                writer.out.extend_from_slice(self.format_into(&mut NumBuffer::new()).as_bytes());
             }
         }
     )*};

@@ -119,7 +119,7 @@ mod tests {
             "idna_adapter" => "url".to_owned(),
             "equivalent" => "imbl".to_owned(),
             "serde" => "serde_json".to_owned(),
-            "itoa" | "ryu" | "heck" => "small-crates".to_owned(),
+            "ryu" | "heck" => "small-crates".to_owned(),
             _ => name.clone(),
         };
         let wanted: BTreeSet<String> = used.iter().map(covered).collect();

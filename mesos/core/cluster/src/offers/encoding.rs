@@ -1,5 +1,6 @@
 //! Encoding of offers in the format that a framework's role and reservation capabilities require.
 
+use std::fmt::NumBuffer;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -96,7 +97,7 @@ pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities)
 fn header(list: usize) -> Vec<u8> {
     let mut event = protobuf::encode(&Event { r#type: Some(event::Type::Offers as i32), ..Event::default() });
     protobuf::put_head(&mut event, EVENT_OFFERS, list);
-    [itoa::Buffer::new().format(event.len() + list).as_bytes(), b"\n", &event].concat()
+    [(event.len() + list).format_into(&mut NumBuffer::new()).as_bytes(), b"\n", &event].concat()
 }
 
 /// Converts an offer to the format that the framework supports.

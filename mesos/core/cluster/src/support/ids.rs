@@ -1,5 +1,7 @@
 //! ID generation.
 
+use std::fmt::NumBuffer;
+
 use mesos_api::v1::{AgentId, FrameworkId, OfferId};
 
 use crate::connection::Token;
@@ -34,7 +36,7 @@ impl Ids {
         let number = next(&mut self.offer);
         (
             OfferNumber(number),
-            OfferId { value: [&self.master, "-O", itoa::Buffer::new().format(number)].concat() },
+            OfferId { value: [&self.master, "-O", number.format_into(&mut NumBuffer::new())].concat() },
         )
     }
 
