@@ -25,6 +25,9 @@ class Syntax:
     def type(self, value: Any) -> str:
         kind, inner = tagged(value)
         match kind:
+            case "primitive" if inner == "never":
+                # One is an alias of the other, and the listings have this name.
+                return "Infallible"
             case "generic" | "primitive" | "lifetime":
                 return str(inner)
             case "type":
