@@ -149,11 +149,7 @@ fn sandbox_relative(file: &str) -> Result<PathBuf, &'static str> {
             }
         }
     }
-    if path.is_empty() || file.ends_with('/') {
-        Err("is empty or names a directory")
-    } else {
-        Ok(path)
-    }
+    if path.is_empty() || file.ends_with('/') { Err("is empty or names a directory") } else { Ok(path) }
 }
 
 #[cfg(test)]

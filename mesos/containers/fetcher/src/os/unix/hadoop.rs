@@ -60,8 +60,7 @@ pub(crate) async fn copy(url: &str, path: &Path, options: &FetchOptions) -> Resu
 /// Copies the client's messages without the credentials of `url`, which it repeats in errors.
 async fn forward(errors: impl AsyncRead + Unpin, url: String, mut output: impl Write) {
     let redacted = mesos_api::redact::uri(&url);
-    let login =
-        redacted.split_once("***").and_then(|(scheme, rest)| url.strip_circumfix(scheme, rest));
+    let login = redacted.split_once("***").and_then(|(scheme, rest)| url.strip_circumfix(scheme, rest));
     let mut lines = BufReader::new(errors).split(b'\n');
     while let Ok(Some(line)) = lines.next_segment().await {
         let line = String::from_utf8_lossy(&line);
