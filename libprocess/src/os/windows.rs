@@ -48,3 +48,8 @@ pub(crate) fn add_root_certificates(tls: &mut openssl::ssl::SslContextBuilder) {
 pub(crate) async fn connect_unix(_: &Path) -> io::Result<tokio::net::TcpStream> {
     Err(io::Error::new(io::ErrorKind::Unsupported, "Unix sockets are not supported on Windows"))
 }
+
+// OpenSSL 4 takes its entropy from this system library, and openssl-sys does not link it.
+#[allow(unsafe_code)]
+#[link(name = "bcrypt")]
+unsafe extern "system" {}

@@ -20,6 +20,10 @@ pub use job::{Job, Usage};
 pub use process::{Console, INTERRUPTED, KILLED, spawn};
 use windows_sys::Win32::Foundation::{HANDLE, INVALID_HANDLE_VALUE};
 
+// For OpenSSL 4, in programs that use the fetcher without libprocess. openssl-sys does not link this library.
+#[link(name = "bcrypt")]
+unsafe extern "system" {}
+
 /// Converts the result of a call that returns zero on failure.
 fn check(result: i32) -> io::Result<()> {
     if result == 0 { Err(io::Error::last_os_error()) } else { Ok(()) }
