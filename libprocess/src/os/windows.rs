@@ -53,3 +53,11 @@ pub(crate) async fn connect_unix(_: &Path) -> io::Result<tokio::net::TcpStream> 
 #[allow(unsafe_code)]
 #[link(name = "bcrypt")]
 unsafe extern "system" {}
+
+// In this crate's own tests, GNU ld sees that library before OpenSSL and drops it. A generated import comes last.
+#[cfg(test)]
+#[allow(unsafe_code, dead_code)]
+#[link(name = "bcrypt", kind = "raw-dylib")]
+unsafe extern "system" {
+    fn BCryptGenRandom(algorithm: *mut std::ffi::c_void, buffer: *mut u8, length: u32, flags: u32) -> i32;
+}
