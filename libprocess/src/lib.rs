@@ -87,7 +87,7 @@
     not(all(feature = "http", feature = "metrics", feature = "remote", feature = "tls")),
     allow(rustdoc::broken_intra_doc_links, rustdoc::private_intra_doc_links)
 )]
-#![deny(unsafe_code)] // Allowed only in `mailbox`, which documents its invariants, and for two foreign calls.
+#![deny(unsafe_code)] // Allowed only in `mailbox`, for two foreign calls, and to link a Windows library.
 
 // The inner layer is `clock`, `future`, `mailbox`, `panic`, `runtime`, `tracked` and `upid`. These modules
 // import only each other, which `tests/layers.rs` checks. They reach actors and nodes through
