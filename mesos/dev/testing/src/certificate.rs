@@ -10,7 +10,18 @@ use crate::registry::run;
 ///
 /// Panics when `openssl` fails.
 pub fn make_certificate(directory: &Path) {
-    let arguments = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -keyout key.pem \
-                     -out ca.crt -subj /CN=test -addext subjectAltName=IP:127.0.0.1";
+    make_named_certificate(directory, "test");
+}
+
+/// Like [`make_certificate`], with the given common name. The certificate has no DNS names.
+///
+/// # Panics
+///
+/// Panics when `openssl` fails.
+pub fn make_named_certificate(directory: &Path, common_name: &str) {
+    let arguments = format!(
+        "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -keyout key.pem \
+         -out ca.crt -subj /CN={common_name} -addext subjectAltName=IP:127.0.0.1"
+    );
     run("openssl", &arguments.split_whitespace().collect::<Vec<_>>(), directory);
 }

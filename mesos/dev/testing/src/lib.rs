@@ -41,7 +41,7 @@ use libtest_mimic::{Arguments, Trial};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-pub use certificate::make_certificate;
+pub use certificate::{make_certificate, make_named_certificate};
 pub use cgroup_root::CgroupRoot;
 pub use disk::SmallDisk;
 pub use held_launch::HeldLaunch;

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
 
-use crate::make_certificate;
+use crate::make_named_certificate;
 
 /// The required programs, named like their Debian packages.
 const PROGRAMS: [&str; 4] = ["docker-registry", "skopeo", "umoci", "busybox"];
@@ -96,7 +96,7 @@ impl Registry {
         }
         config += &format!("http:\n  addr: 127.0.0.1:{port}\n");
         if access.tls {
-            make_certificate(own);
+            make_named_certificate(own, "localhost");
             config += &format!("  tls: {{certificate: {0}/ca.crt, key: {0}/key.pem}}\n", own.display());
         }
         fs::write(own.join("config.yml"), config).expect("a file");

@@ -15,6 +15,7 @@ fixture::tests![
     all_manifest_formats_yield_the_same_image,
     backends_create_root_file_systems_as_root,
     private_registry_requires_credentials_and_a_trusted_certificate,
+    certificate_can_name_the_registry_only_in_its_common_name,
     mirrors_are_tried_first,
     images_are_loaded_from_a_directory,
     destroying_a_container_fails_its_provisioning,
@@ -169,6 +170,22 @@ fn private_registry_requires_credentials_and_a_trusted_certificate() {
         |f| async {
             let error = f.provision("a", &name).await.unwrap_err();
             assert!(error.contains("certificate"), "{error}");
+            f
+        },
+    );
+}
+
+/// Fails with OpenSSL 4.1: see 3rdparty-notes/openssl.md.
+fn certificate_can_name_the_registry_only_in_its_common_name() {
+    let Some(shared) = shared() else { return };
+    let Some(registry) = Registry::start(Access { tls: true, password: false }) else { return };
+    registry.push(&shared.image, "image:1", "v2s2");
+    let host = registry.host().replace("127.0.0.1", "localhost");
+    let known = json!({(host.as_str()): {"ca_file": registry.ca_file(), "plain_http": false}});
+    run(
+        |options| options.registries = Registries::from_json(&known).unwrap(),
+        |f| async {
+            check(&f.provision("a", &format!("{host}/image:1")).await.unwrap());
             f
         },
     );
