@@ -22,6 +22,7 @@
 
 mod certificate;
 mod context;
+mod curves;
 mod files;
 mod revocation;
 mod settings;

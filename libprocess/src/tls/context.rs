@@ -11,7 +11,7 @@ use openssl::ssl::{
 use openssl::x509::X509;
 use openssl::x509::verify::X509VerifyFlags;
 
-use super::{Revoked, Settings, TlsError};
+use super::{Revoked, Settings, TlsError, curves};
 
 /// The cipher list that OpenSSL requires for protocol versions that it considers too weak by default.
 const WEAK_CIPHERS: &str = "DEFAULT@SECLEVEL=0";
@@ -65,7 +65,7 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
         builder.set_cipher_list(ciphers).map_err(|error| setting("CIPHERS", ciphers, &error))?;
     }
     if let Some(curves) = &settings.ecdh_curves {
-        builder.set_groups_list(curves).map_err(|error| setting("ECDH_CURVES", curves, &error))?;
+        curves::select(builder, curves).map_err(|error| setting("ECDH_CURVES", curves, &error))?;
     }
     builder.set_verify_depth(settings.verification_depth);
     if settings.partial_chain {
