@@ -121,6 +121,20 @@ async fn certificate_must_match_a_trusted_ca_and_the_server_name() {
 }
 
 #[tokio::test]
+async fn server_name_can_have_one_letter() {
+    let world = World::new().await;
+    let ours = Authority::new(world.dir.path(), "ours");
+    let (certificate, key) = ours.issue("a");
+    let server = serve(&world, Tls::new().identity(certificate, key)).await;
+    let expecting = |name| Tls::new().authorities(ours.file()).server_name(name);
+    assert!(check(&world, &server, expecting("a")).await.unwrap());
+    let status = check(&world, &server, expecting("b")).await.unwrap_err();
+    assert!(status.message().contains("invalid server certificate"), "{status}");
+    server.shutdown().await;
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
 async fn server_with_ca_requires_client_certificates() {
     let world = World::new().await;
     let ours = Authority::with_key(world.dir.path(), "ours", rsa_key());

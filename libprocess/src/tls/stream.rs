@@ -5,10 +5,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::pin::Pin;
 use std::time::Duration;
 
-use openssl::nid::Nid;
+use libprocess_stout::host_check;
 use openssl::ssl::{self, Ssl, SslRef};
 use openssl::x509::X509Ref;
-use openssl::x509::verify::X509CheckFlags;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_openssl::SslStream;
@@ -101,12 +100,8 @@ impl Tls {
     /// Like [`session`](Self::session), and its handshake fails unless the certificate is for `host`.
     fn verifying_session(&self, host: &str) -> io::Result<Ssl> {
         let mut ssl = self.session(host)?;
-        let expected = ssl.param_mut();
-        expected.set_hostflags(X509CheckFlags::NO_PARTIAL_WILDCARDS);
-        match host.parse() {
-            Ok(address) => expected.set_ip(address)?,
-            Err(_) => expected.set_host(host)?,
-        }
+        let revoked = self.with_current(|current| current.revoked.clone());
+        host_check::require(&mut ssl, host, revoked.verifier())?;
         Ok(ssl)
     }
 }
@@ -142,7 +137,7 @@ impl Subject {
             return Ok(());
         }
         let name = name_of(*ip).await;
-        if is_for_name(&certificate, &name) {
+        if host_check::is_for_name(&certificate, &name) {
             return Ok(());
         }
         Err(io::Error::other(format!("the server certificate is valid for neither {ip} nor {name}")))
@@ -157,22 +152,6 @@ async fn begins_with_handshake(stream: &TcpStream) -> io::Result<bool> {
 /// Returns whether a certificate lists an IP address.
 fn is_for(certificate: &X509Ref, ip: IpAddr) -> bool {
     Certificate::of(certificate).addresses.contains(&ip)
-}
-
-/// Returns whether a certificate matches a host name, exactly or by a wildcard for its first label.
-fn is_for_name(certificate: &X509Ref, host: &str) -> bool {
-    let matches = |pattern: &str| match pattern.strip_prefix("*.") {
-        Some(domain) => host.split_once('.').is_some_and(|(_, rest)| rest.eq_ignore_ascii_case(domain)),
-        None => host.eq_ignore_ascii_case(pattern),
-    };
-    let names = certificate.subject_alt_names();
-    let mut names = names.iter().flatten().filter_map(|name| name.dnsname()).peekable();
-    if names.peek().is_some() {
-        return names.any(matches);
-    }
-    // Legacy certificates have their only name in the common name field.
-    let mut names = certificate.subject_name().entries_by_nid(Nid::COMMONNAME);
-    names.any(|name| name.data().to_string().is_ok_and(|name| matches(&name)))
 }
 
 fn handshake_timed_out() -> io::Error {

@@ -22,6 +22,8 @@ pub(super) struct Authority {
 #[derive(Clone, Copy)]
 pub(super) struct Subject {
     pub(super) dns: &'static str,
+    /// Whether `dns` is only the common name, and not also an alternative name.
+    pub(super) is_legacy: bool,
     pub(super) ip: Option<&'static str>,
     pub(super) serial: u32,
     pub(super) expired: bool,
@@ -29,7 +31,7 @@ pub(super) struct Subject {
 
 /// The subject for nodes on this machine.
 pub(super) const LOCALHOST: Subject =
-    Subject { dns: "localhost", ip: Some("127.0.0.1"), serial: 7, expired: false };
+    Subject { dns: "localhost", is_legacy: false, ip: Some("127.0.0.1"), serial: 7, expired: false };
 
 impl Authority {
     pub(super) fn new(dir: &Path, name: &str) -> Self {
@@ -57,7 +59,9 @@ impl Authority {
         };
         builder.set_not_after(&end).unwrap();
         let mut names = SubjectAlternativeName::new();
-        names.dns(subject.dns);
+        if !subject.is_legacy {
+            names.dns(subject.dns);
+        }
         subject.ip.map(|ip| names.ip(ip));
         let names = names.build(&builder.x509v3_context(Some(&self.certificate), None)).unwrap();
         builder.append_extension(names).unwrap();

@@ -243,6 +243,25 @@ async fn name_in_a_url_must_match_the_certificate_if_verification_is_on() {
 }
 
 #[tokio::test]
+async fn common_name_identifies_a_server_until_it_is_revoked() {
+    let dir = tempfile::tempdir().unwrap();
+    let ours = Authority::new(dir.path(), "ours");
+    ours.issue("client", Subject { serial: 8, ..LOCALHOST });
+    let peer = Peer::start(Some(ours.node(Subject { is_legacy: true, ..LOCALHOST })), None).await;
+    let mut settings = verifying(ours.settings("client"));
+    let as_node = client(settings.clone());
+    std::fs::write(ours.path("revoked"), "07").unwrap();
+    settings.revoked_file = Some(ours.path("revoked"));
+    let url = format!("https://localhost:{}/", peer.node.address().port());
+    for client in [as_node, Client::builder().trust(ours.path("ca.pem")).build()] {
+        client.request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
+    }
+    let refused = client(settings).request(Method::GET, &url, HeaderMap::new(), "").await;
+    assert!(chain(&refused.unwrap_err()).contains("certificate revoked"));
+    peer.node.shutdown().await;
+}
+
+#[tokio::test]
 async fn require_cert_rejects_clients_without_a_valid_certificate() {
     let dir = tempfile::tempdir().unwrap();
     let (ours, other) = (Authority::new(dir.path(), "ours"), Authority::new(dir.path(), "other"));

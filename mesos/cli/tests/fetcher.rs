@@ -125,17 +125,33 @@ fn cache_is_not_shared_between_users() {
     assert_eq!(fixture.metric("cache_size_used_bytes"), 10.0);
 }
 
-#[test]
-fn server_certificate_must_be_trusted_by_the_agent() {
-    let scratch = Scratch::new();
-    mesos_testing::make_certificate(scratch.path());
+/// Serves `/file` over HTTPS with the certificate in `scratch`, and returns the port.
+fn serve_with_tls(scratch: &Scratch) -> (Daemon, u16) {
     scratch.file("file", "HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nhello");
     let port = mesos_testing::free_port();
     let mut command = Command::new("openssl");
     command.args(format!("s_server -HTTP -cert ca.crt -key key.pem -accept 127.0.0.1:{port}").split(' '));
     command.current_dir(scratch.path());
-    let _server = Daemon::spawn(&scratch, "server", command);
+    let server = Daemon::spawn(scratch, "server", command);
     until("the server", || TcpStream::connect(("127.0.0.1", port)).ok());
+    (server, port)
+}
+
+#[test]
+fn certificate_can_name_the_server_only_in_its_common_name() {
+    let scratch = Scratch::new();
+    mesos_testing::make_named_certificate(scratch.path(), "localhost");
+    let (_server, port) = serve_with_tls(&scratch);
+    let mut fixture = Fixture::new(&[&format!("--fetcher_ca_file={}", scratch.join("ca.crt"))]);
+    fixture.launch("secure", &format!("https://localhost:{port}/file"), None);
+    fixture.expect_terminal("secure", "TASK_FINISHED");
+}
+
+#[test]
+fn server_certificate_must_be_trusted_by_the_agent() {
+    let scratch = Scratch::new();
+    mesos_testing::make_certificate(scratch.path());
+    let (_server, port) = serve_with_tls(&scratch);
     let trusting = format!("--fetcher_ca_file={}", scratch.join("ca.crt"));
     for (flags, host, state) in [
         (&[][..], "127.0.0.1", "TASK_FAILED"),

@@ -36,6 +36,9 @@ pub mod error;
 pub mod flags;
 #[cfg(feature = "fs")]
 pub mod fs;
+#[cfg(feature = "host-check")]
+#[doc(hidden)]
+pub mod host_check;
 pub mod interval;
 #[cfg(feature = "fs")]
 mod os;

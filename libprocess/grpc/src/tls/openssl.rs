@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::pin::Pin;
 
+use libprocess_stout::host_check;
+use openssl::error::ErrorStack;
 use openssl::ssl::{
     AlpnError, Ssl, SslAcceptor, SslAcceptorBuilder, SslConnector, SslFiletype, SslMethod, SslVerifyMode,
     SslVersion, select_next_proto,
@@ -26,8 +28,7 @@ pub(crate) struct TlsConnector {
 impl TlsConnector {
     pub(crate) async fn connect(&self, host: &str, stream: TcpStream) -> Result<Stream, String> {
         let name = self.server_name.as_deref().unwrap_or(host);
-        let ssl =
-            self.connector.configure().and_then(|it| it.into_ssl(name)).map_err(|error| error.to_string())?;
+        let ssl = self.session(name).map_err(|error| error.to_string())?;
         let mut stream = SslStream::new(ssl, stream).map_err(|error| error.to_string())?;
         if let Err(error) = Pin::new(&mut stream).connect().await {
             let verified = stream.ssl().verify_result();
@@ -40,6 +41,12 @@ impl TlsConnector {
             return Err("the server does not support HTTP/2".to_owned());
         }
         Ok(Box::pin(stream))
+    }
+
+    fn session(&self, name: &str) -> Result<Ssl, ErrorStack> {
+        let mut session = self.connector.configure()?;
+        host_check::configure(&mut session, name)?;
+        session.into_ssl(name)
     }
 }
 
@@ -59,7 +66,7 @@ impl Tls {
     pub(crate) fn connector(&self) -> Result<TlsConnector, String> {
         let mut builder =
             SslConnector::builder(SslMethod::tls_client()).map_err(|error| error.to_string())?;
-        let set = |error: openssl::error::ErrorStack| error.to_string();
+        let set = |error: ErrorStack| error.to_string();
         builder.set_min_proto_version(Some(SslVersion::TLS1_2)).map_err(set)?;
         builder.set_alpn_protos(H2).map_err(set)?;
         if let Some(file) = &self.authorities {
@@ -83,7 +90,7 @@ impl Tls {
         let Some((certificate, key)) = &self.identity else {
             return Err("a server requires a certificate and a private key".to_owned());
         };
-        let set = |error: openssl::error::ErrorStack| error.to_string();
+        let set = |error: ErrorStack| error.to_string();
         let mut builder = SslAcceptor::mozilla_intermediate_v5(SslMethod::tls_server()).map_err(set)?;
         let chain = builder.set_certificate_chain_file(certificate);
         chain.map_err(|error| cannot_read("certificate", certificate, &error))?;
@@ -106,6 +113,6 @@ fn select_h2(builder: &mut SslAcceptorBuilder) {
         .set_alpn_select_callback(|_, offered| select_next_proto(H2, offered).ok_or(AlpnError::ALERT_FATAL));
 }
 
-fn cannot_read(what: &str, file: &Path, error: &openssl::error::ErrorStack) -> String {
+fn cannot_read(what: &str, file: &Path, error: &ErrorStack) -> String {
     format!("failed to load {} as the {what}: {error}", file.display())
 }

@@ -10,6 +10,7 @@ use hyper_openssl::SslStream;
 use hyper_openssl::client::legacy::{HttpsConnector, MaybeHttpsStream};
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
+use libprocess_stout::host_check;
 use openssl::ssl::{SslConnector, SslConnectorBuilder, SslMethod, SslVerifyMode};
 use openssl::x509::X509;
 use tokio::net::TcpStream;
@@ -153,7 +154,9 @@ fn https(http: HttpConnector, trust: &Trust) -> Result<HttpsConnector<HttpConnec
             format!("failed to read the trusted certificates in {}: {error}", path.display())
         })?;
     }
-    HttpsConnector::with_connector(http, tls).map_err(set_up)
+    let mut connector = HttpsConnector::with_connector(http, tls).map_err(set_up)?;
+    connector.set_callback(|session, uri| host_check::configure(session, uri.host().unwrap_or_default()));
+    Ok(connector)
 }
 
 /// Loads the system trust store. Errors are ignored here; they surface when a certificate fails verification.

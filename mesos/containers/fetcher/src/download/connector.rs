@@ -7,6 +7,7 @@ use hyper_openssl::client::legacy::HttpsLayer;
 use hyper_util::client::legacy::connect::proxy::{SocksV4, SocksV5};
 use hyper_util::client::legacy::connect::{Connected, Connection, HttpConnector};
 use hyper_util::rt::TokioIo;
+use libprocess_stout::host_check;
 use openssl::error::ErrorStack;
 use openssl::ssl::{SslConnector, SslConnectorBuilder, SslMethod, SslVerifyMode};
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -95,8 +96,7 @@ impl<'a> Connector<'a> {
     /// Performs the TLS handshake with `host`. It resumes the previous session with that host, as FTP servers
     /// require of data connections.
     pub(super) async fn secure(&self, stream: Stream, host: &str) -> Result<Stream, ConnectError> {
-        let create =
-            || async { Ok::<_, ConnectError>(HttpsLayer::with_connector(tls_settings(self.options)?)?) };
+        let create = || async { tls_layer(self.options) };
         let mut stream = Some(TokioIo::new(stream));
         let transport = service_fn(|_| std::future::ready(stream.take().ok_or("the connection is in use")));
         let mut connector = self.tls.get_or_try_init(create).await?.layer(transport);
@@ -108,6 +108,12 @@ impl<'a> Connector<'a> {
 
 pub(super) fn host(url: &Url) -> &str {
     url.host_str().unwrap_or_default()
+}
+
+fn tls_layer(options: &FetchOptions) -> Result<HttpsLayer, ConnectError> {
+    let mut layer = HttpsLayer::with_connector(tls_settings(options)?)?;
+    layer.set_callback(|session, uri| host_check::configure(session, uri.host().unwrap_or_default()));
+    Ok(layer)
 }
 
 fn tls_settings(options: &FetchOptions) -> Result<SslConnectorBuilder, ConnectError> {
