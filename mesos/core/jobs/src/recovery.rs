@@ -180,6 +180,7 @@ impl Scheduler {
         {
             self.skip_unverified_serials(now);
         }
+        self.record_compared_agents();
         self.verification = Verification::Done;
         self.must_publish_all = true;
     }

@@ -140,6 +140,8 @@ pub struct Scheduler {
     pub(crate) preliminary: Preliminary,
     /// Whether agents that may return were absent at the latest comparison, and no wait has dealt with them.
     pub(crate) were_agents_absent: bool,
+    /// The agents that were registered at the latest comparison.
+    pub(crate) compared_agents: BTreeSet<String>,
     /// Until when a request waits for the comparison.
     pub(crate) log_check_deadline: Time,
     pub(crate) awaited: Awaited,
@@ -231,6 +233,7 @@ impl Scheduler {
             verification: Verification::Pending,
             preliminary: Preliminary::default(),
             were_agents_absent: false,
+            compared_agents: BTreeSet::new(),
             log_check_deadline: Time::EPOCH,
             reconciliation: Reconciliation::default(),
             returning_tasks: ReturningTasks::new(),

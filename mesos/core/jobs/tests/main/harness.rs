@@ -163,6 +163,12 @@ impl Harness {
         self
     }
 
+    /// Makes the next offers arrive before the response to any request that is due.
+    pub(crate) fn offer_at_once(&mut self) -> &mut Self {
+        self.cluster.offer();
+        self
+    }
+
     /// Does what the server does before a change.
     pub(crate) fn prepare_change(&mut self, change: &Change) -> &mut Self {
         self.due = self.now();

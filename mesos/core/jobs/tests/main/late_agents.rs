@@ -229,3 +229,44 @@ fn serial_numbers_from_a_clock_that_was_ahead_are_not_reused() {
     let newest = harness.tasks().iter().map(|id| serial(id)).max().unwrap();
     assert!(!late.is_empty() && late.iter().all(|id| serial(id) + 1000 < newest), "{late:?} {newest}");
 }
+
+#[test]
+fn offer_of_a_late_agent_does_not_replace_the_task_that_it_brings() {
+    const FILE: &str = "command = 'serve'; placement.attributes.zone = 'b'";
+    // Without another job, the master also knows nothing of the framework.
+    for has_other_job in [true, false] {
+        for (is_given_up, leaders) in [(false, 1), (false, 2), (true, 1), (true, 2)] {
+            let mut harness = Harness::new(&["a1", "b1"]);
+            if has_other_job {
+                harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'");
+            }
+            harness.apply(FILE).run(15);
+            let before = (harness.tasks(), harness.launches().len(), JobState::Running);
+            harness.cluster.fail_over();
+            harness.cluster.is_framework_hidden = !has_other_job;
+            harness.set("b1", Condition::Absent).restore(Vec::new()).run(20);
+            if is_given_up {
+                harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap();
+            }
+            harness.apply(FILE).run(5);
+            for _ in 1..leaders {
+                harness.fail_over(1).run(20);
+            }
+            harness.cluster.is_framework_hidden = false;
+            harness.set("b1", Condition::Normal).offer_at_once().run(60);
+            let after = (harness.tasks(), harness.launches().len(), harness.state());
+            assert_eq!(after, before, "{has_other_job}, {is_given_up}, {leaders}");
+        }
+    }
+}
+
+#[test]
+fn late_agent_without_the_task_gets_a_new_one() {
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").run(15);
+    harness.cluster.fail_over();
+    harness.set("b1", Condition::Absent).restore(Vec::new()).run(20);
+    harness.apply("command = 'serve'; placement.attributes.zone = 'b'").run(5);
+    harness.set("b1", Condition::Normal).offer_at_once().run(3);
+    assert_eq!(harness.launches().len(), 2);
+}

@@ -1,0 +1,41 @@
+//! The offers of agents that have registered since the log was compared with the master.
+//!
+//! If the log is behind, such an agent may have the task of an instance that waits for an offer. A launch would replace
+//! that healthy task, so the agent's offers are not used until its tasks have been read.
+
+use crate::inventory::Scope;
+use crate::offers::Offers;
+use crate::scheduler::Scheduler;
+
+impl Scheduler {
+    /// Records the agents whose tasks the latest inventory has shown.
+    pub(crate) fn record_compared_agents(&mut self) {
+        self.compared_agents = self.inventory.agents().map(|(id, _)| id.clone()).collect();
+    }
+
+    pub(crate) fn withhold_late_agents(&mut self, offers: &mut Offers) {
+        if !self.should_compare_late_agents() {
+            return;
+        }
+        for offered in &mut offers.agents {
+            if !self.compared_agents.contains(&offered.agent) {
+                self.inventory.want(Scope::Everything);
+                offered.earmark_all();
+            }
+        }
+    }
+
+    fn should_compare_late_agents(&self) -> bool {
+        if self.inventory.is_unsupported() {
+            return false;
+        }
+        let identity = &self.state.identity;
+        if identity.wait.is_some() || self.may_have_missed_jobs() {
+            return true;
+        }
+        // Nothing is awaited, so a master whose inventory fails must not prevent launches.
+        let may_have_missed_tasks =
+            identity.inherited_until > 0 || !identity.given_up_agents.is_empty() || self.were_agents_absent;
+        may_have_missed_tasks && self.inventory.unavailability().is_none()
+    }
+}
