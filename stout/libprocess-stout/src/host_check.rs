@@ -66,17 +66,20 @@ pub fn require(
 /// Returns whether a certificate matches a host name, exactly or by a wildcard for its first label.
 #[must_use]
 pub fn is_for_name(certificate: &X509Ref, host: &str) -> bool {
-    let matches = |pattern: &str| match pattern.strip_prefix("*.") {
+    host_names(certificate).iter().any(|pattern| match pattern.strip_prefix("*.") {
         Some(domain) => host.split_once('.').is_some_and(|(_, rest)| rest.eq_ignore_ascii_case(domain)),
         None => host.eq_ignore_ascii_case(pattern),
-    };
+    })
+}
+
+fn host_names(certificate: &X509Ref) -> Vec<String> {
     let names = dns_names(certificate);
     if !names.is_empty() {
-        return names.iter().any(|name| matches(name));
+        return names;
     }
     // Legacy certificates have their only name in the common name field.
-    let mut names = certificate.subject_name().entries_by_nid(Nid::COMMONNAME);
-    names.any(|name| name.data().to_string().is_ok_and(|name| matches(&name)))
+    let names = certificate.subject_name().entries_by_nid(Nid::COMMONNAME);
+    names.filter_map(|name| name.data().to_string().ok()).collect()
 }
 
 fn dns_names(certificate: &X509Ref) -> Vec<String> {
@@ -125,7 +128,11 @@ fn verify_rejected_name(is_valid: bool, context: &mut X509StoreContextRef, host:
     if !is_valid || context.error_depth() > 0 {
         return is_valid;
     }
-    if context.current_cert().is_some_and(|server| is_for_name(server, host)) {
+    let Some(server) = context.current_cert() else { return false };
+    // OpenSSL ignores a wildcard that ends in a dot, or that fewer than two labels follow.
+    let allows_wildcard = host.split('.').count() > 2 && !host.ends_with('.');
+    let is_named = host_names(server).iter().any(|name| name.eq_ignore_ascii_case(host));
+    if is_named || allows_wildcard && is_for_name(server, host) {
         return true;
     }
     context.set_error(X509VerifyResult::APPLICATION_VERIFICATION);

@@ -173,3 +173,16 @@ fn names_that_openssl_4_rejects_are_still_checked() {
         assert_eq!(handshake(None, &stranger, host), Ok(()), "{host}");
     }
 }
+
+#[test]
+fn wildcards_for_such_names_follow_the_rules_of_openssl_3() {
+    let root = Identity::root();
+    for (wildcard, host, is_accepted) in [
+        ("*.example.com", "db-.example.com", true),
+        ("*.com", "db-.com", false),
+        ("*.com.", "example.com.", false),
+    ] {
+        let result = handshake(Some(&root), &root.issue("other", &[wildcard]), host);
+        assert_eq!(result.is_ok(), is_accepted, "{wildcard} for {host}");
+    }
+}
