@@ -1,8 +1,10 @@
 //! Builds OpenSSL contexts from the settings.
 
+use std::cmp::Ordering;
 use std::path::Path;
 
 use openssl::error::ErrorStack;
+use openssl::nid::Nid;
 use openssl::pkey::PKey;
 use openssl::ssl::{
     SslAcceptor, SslContext, SslContextBuilder, SslMethod, SslMode, SslOptions, SslSessionCacheMode,
@@ -42,7 +44,29 @@ pub(super) fn connector(settings: &Settings, revoked: Revoked) -> Result<SslCont
     common(&mut builder, settings)?;
     let verify = if settings.verify_cert { SslVerifyMode::PEER } else { SslVerifyMode::NONE };
     builder.set_verify_callback(verify, revoked.verifier());
-    Ok(builder.build())
+    let context = builder.build();
+    if let Some(file) = &settings.cert_file
+        && context.security_level() > 0
+    {
+        reject_weak_signatures(file)?;
+    }
+    Ok(context)
+}
+
+/// OpenSSL 3 refuses to load such a chain, and OpenSSL 4 does not. A reload must not replace a working one with it.
+fn reject_weak_signatures(file: &Path) -> Result<(), TlsError> {
+    let is_weak = |certificate: &X509| {
+        let algorithms = certificate.signature_algorithm().object().nid().signature_algorithms();
+        let is_root =
+            certificate.issuer_name().try_cmp(certificate.subject_name()).is_ok_and(Ordering::is_eq);
+        !is_root && algorithms.is_some_and(|it| [Nid::MD5, Nid::SHA1].contains(&it.digest))
+    };
+    let pem = std::fs::read(file).map_err(|error| file_error("certificate", file, &error.to_string()))?;
+    // OpenSSL has already accepted the file's format.
+    if X509::stack_from_pem(&pem).unwrap_or_default().iter().any(is_weak) {
+        return Err(file_error("certificate", file, "it has a signature with MD5 or SHA-1; use SHA-256"));
+    }
+    Ok(())
 }
 
 /// Returns the defaults of `SslConnector` without its system trust store. Parsing that takes longer than all the rest of

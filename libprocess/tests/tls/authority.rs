@@ -27,11 +27,19 @@ pub(super) struct Subject {
     pub(super) ip: Option<&'static str>,
     pub(super) serial: u32,
     pub(super) expired: bool,
+    /// The digest of the signature.
+    pub(super) digest: fn() -> MessageDigest,
 }
 
 /// The subject for nodes on this machine.
-pub(super) const LOCALHOST: Subject =
-    Subject { dns: "localhost", is_legacy: false, ip: Some("127.0.0.1"), serial: 7, expired: false };
+pub(super) const LOCALHOST: Subject = Subject {
+    dns: "localhost",
+    is_legacy: false,
+    ip: Some("127.0.0.1"),
+    serial: 7,
+    expired: false,
+    digest: MessageDigest::sha256,
+};
 
 impl Authority {
     pub(super) fn new(dir: &Path, name: &str) -> Self {
@@ -65,7 +73,7 @@ impl Authority {
         subject.ip.map(|ip| names.ip(ip));
         let names = names.build(&builder.x509v3_context(Some(&self.certificate), None)).unwrap();
         builder.append_extension(names).unwrap();
-        builder.sign(&self.key, MessageDigest::sha256()).unwrap();
+        builder.sign(&self.key, (subject.digest)()).unwrap();
         self.write(&format!("{file}.key"), &key.private_key_to_pem_pkcs8().unwrap());
         self.write(&format!("{file}.pem"), &builder.build().to_pem().unwrap());
     }

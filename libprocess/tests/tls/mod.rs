@@ -11,6 +11,7 @@ use authority::{Authority, LOCALHOST, Subject};
 use libprocess::http::{Client, HeaderMap, Method, Response};
 use libprocess::tls::{Settings, Tls, TlsError};
 use libprocess::{Context, Node, Process, Upid};
+use openssl::hash::MessageDigest;
 use openssl::ssl::{SslConnector, SslMethod, SslStream, SslVerifyMode, SslVersion};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -279,6 +280,17 @@ async fn require_cert_rejects_clients_without_a_valid_certificate() {
     ours.issue("far", Subject { dns: "far", ip: Some("10.0.0.1"), ..LOCALHOST });
     assert!(peer.get("https", &client(ours.settings("far"))).await.is_err());
     peer.node.shutdown().await;
+}
+
+#[test]
+fn own_certificate_with_a_sha_1_signature_requires_weak_ciphers() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut settings =
+        Authority::new(dir.path(), "ours").node(Subject { digest: MessageDigest::sha1, ..LOCALHOST });
+    let loaded = Tls::new(settings.clone());
+    assert!(matches!(loaded, Err(TlsError::File { what: "certificate", .. })), "{loaded:?}");
+    settings.ciphers = Some("DEFAULT@SECLEVEL=0".to_owned());
+    Tls::new(settings).unwrap();
 }
 
 /// Performs a handshake with exactly one TLS version.
