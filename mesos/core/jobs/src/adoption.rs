@@ -97,6 +97,10 @@ impl Found {
         (!ids.is_empty() && !are_destroyed).then_some(InheritedVolumes { role, ids })
     }
 
+    pub(crate) fn belongs_to(&self, run: &Run) -> bool {
+        run.keys().contains(&self.key) && self.run_time.is_none_or(|time| time == run.time)
+    }
+
     pub(crate) fn is_live(&self) -> bool {
         Presence::of(&self.status) == Presence::Live
     }
@@ -129,6 +133,9 @@ impl Job {
             }
         }
         if !self.is_service() {
+            for found in &tasks {
+                self.reopen_run(found, step);
+            }
             self.adopt_runs(&tasks, &revisions, step.now);
         }
         let mut latest_hosts = BTreeMap::new();
@@ -222,12 +229,10 @@ impl Job {
 
     /// Returns whether the job has a service's instance or a run for a task.
     fn has_place_for(&self, found: &Found) -> bool {
-        let Key { run, index } = found.key;
         if self.is_service() {
-            return run == 0 && Presence::of(&found.status) != Presence::Terminated;
+            return found.key.run == 0 && Presence::of(&found.status) != Presence::Terminated;
         }
-        let is_same_run = |run: &Run| found.run_time.is_none_or(|time| time == run.time);
-        self.header.run(run).is_some_and(|run| run.is_active() && index < run.count && is_same_run(run))
+        self.header.run(found.key.run).is_some_and(|run| run.is_active() && found.belongs_to(run))
     }
 
     fn adopt_task(&mut self, found: Found, step: &mut Step) {
@@ -427,6 +432,7 @@ impl Job {
     fn end_forgotten_run(&mut self, run: &Run, exists: impl Fn(&Task) -> bool) {
         for (_, instance) in self.instances.range_mut(run.keys()) {
             if let Some(task) = instance.edit().tasks.extract_if(.., |task| !exists(task)).last() {
+                self.header.edit().doubtful_runs.insert(run.number);
                 let message = "the result is unknown, because the log was restored".to_owned();
                 instance.edit().last_exit = Some(Exit::new(&task, message));
                 instance.edit().outcome = Some(Outcome::Failed);
@@ -435,6 +441,7 @@ impl Job {
         let ended =
             self.instances.range(run.keys()).filter(|(_, instance)| instance.outcome.is_some()).count();
         if !self.has_tasks(run) && ended < run.count as usize {
+            self.header.edit().doubtful_runs.insert(run.number);
             for stored in self.header.edit().runs.iter_mut().filter(|stored| stored.number == run.number) {
                 stored.state = RunState::Canceled;
             }

@@ -1,6 +1,6 @@
 //! The stored part of a job, apart from its instances.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -75,6 +75,9 @@ pub(crate) struct Header {
     /// The listed runs that were started with `mesos job run`, by number.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) requested_runs: BTreeMap<u64, Parameters>,
+    /// The listed runs whose tasks the master lacked after a restore. A late agent may still have one.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) doubtful_runs: BTreeSet<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -1,11 +1,19 @@
-//! The offers of agents that have registered since the log was compared with the master.
+//! Agents that have registered since the log was compared with the master.
 //!
 //! If the log is behind, such an agent may have the task of an instance that waits for an offer. A launch would replace
-//! that healthy task, so the agent's offers are not used until its tasks have been read.
+//! that healthy task, so the agent's offers are declined until its tasks have been read. It may also have a task of a
+//! run that the comparison has ended, which then continues.
 
+use mesos_api::v1::Offer;
+
+use crate::adoption::Found;
 use crate::inventory::Scope;
-use crate::offers::Offers;
+use crate::job::Job;
+use crate::offers;
+use crate::rollout::RolloutState;
+use crate::run::{Run, RunState};
 use crate::scheduler::Scheduler;
+use crate::step::Step;
 
 impl Scheduler {
     /// Records the agents whose tasks the latest inventory has shown.
@@ -13,15 +21,16 @@ impl Scheduler {
         self.compared_agents = self.inventory.agents().map(|(id, _)| id.clone()).collect();
     }
 
-    pub(crate) fn withhold_late_agents(&mut self, offers: &mut Offers) {
+    /// Removes the offers of late agents, and requests their tasks.
+    pub(crate) fn decline_late_agents(&mut self, offers: &mut Vec<Offer>, step: &mut Step) {
         if !self.should_compare_late_agents() {
             return;
         }
-        for offered in &mut offers.agents {
-            if !self.compared_agents.contains(&offered.agent) {
-                self.inventory.want(Scope::Everything);
-                offered.earmark_all();
-            }
+        let late = offers.extract_if(.., |offer| !self.compared_agents.contains(&offer.agent_id.value));
+        let ids: Vec<_> = late.map(|offer| offer.id).collect();
+        if !ids.is_empty() {
+            offers::decline_briefly(ids, step);
+            self.inventory.want(Scope::Everything);
         }
     }
 
@@ -37,5 +46,23 @@ impl Scheduler {
         let may_have_missed_tasks =
             identity.inherited_until > 0 || !identity.given_up_agents.is_empty() || self.were_agents_absent;
         may_have_missed_tasks && self.inventory.unavailability().is_none()
+    }
+}
+
+impl Job {
+    /// Continues a run that has ended only because the master lacked this task.
+    pub(crate) fn reopen_run(&mut self, found: &Found, step: &mut Step) {
+        let number = found.key.run;
+        if !found.is_live() || !self.header.doubtful_runs.contains(&number) {
+            return;
+        }
+        let is_ended = |run: &&mut Run| !run.is_active() && found.belongs_to(run);
+        let Some(run) = self.header.edit().runs.iter_mut().find(is_ended) else { return };
+        run.state = RunState::Running;
+        self.header.edit().last_result.take_if(|run| run.number == number);
+        if self.awaited_run() == Some(number) {
+            self.header.edit().current.failure = None;
+            self.set_rollout(RolloutState::InProgress, None, step);
+        }
     }
 }

@@ -20,7 +20,7 @@
 //! | `launch`, `digests` | what a task runs |
 //! | `discovery`, `files`, `peers`, `edits` | who learns of a changed endpoint or template |
 //! | `recovery`, `adoption`, `rivals`, `duplicate_volumes` | what happens to tasks and volumes that the log does not know |
-//! | `awaited`, `late_agents` | what waits for absent agents after a restore |
+//! | `awaited`, `late_agents` | what waits for absent agents after a restore, and what changes when they return |
 //! | `purged`, `downgrade` | what the log keeps of removed jobs and earlier versions |
 //!
 //! ```

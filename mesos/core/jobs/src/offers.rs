@@ -32,6 +32,11 @@ pub(crate) fn is_imminent(window: &Unavailability, now: Time) -> bool {
     start <= (now + MAINTENANCE_LEAD).as_nanos() && !has_ended
 }
 
+/// Declines offers that a job may need in a moment.
+pub(crate) fn decline_briefly(offer_ids: Vec<OfferId>, step: &mut Step) {
+    step.call(Call::decline(Decline { offer_ids, filters: Some(SHORT_FILTER) }));
+}
+
 pub(crate) struct Offers {
     /// Ordered by agent and role.
     pub(crate) agents: Vec<Offered>,

@@ -39,7 +39,6 @@ impl Scheduler {
             self.subscription.revive_again(|_| true);
         }
         self.awaited_quota.clone_from(&awaited);
-        self.withhold_late_agents(offers);
         self.withhold_unlisted_agents(offers, step.now);
         self.launch_outages.expire(step.now);
         self.place_jobs(&names, offers, awaited, step);

@@ -402,7 +402,7 @@ impl Scheduler {
         self.watch_contact(&mut step);
         self.reconciliation.advance(&self.state, &self.returning_tasks, &mut step);
 
-        let mut offers = self.take_offers(&step);
+        let mut offers = self.take_offers(&mut step);
         let mut entry = Entry::default();
         let advanced = self.advance_jobs(&mut offers, &mut entry, &mut step);
         self.advance_purged_jobs(&advanced, &mut entry, &mut step);
@@ -443,9 +443,10 @@ impl Scheduler {
         self.inventory.unavailability().is_none() || self.purged.watched_since.is_some()
     }
 
-    fn take_offers(&mut self, step: &Step) -> Offers {
-        let offers = if step.is_subscribed { take(&mut self.offers) } else { Vec::new() };
+    fn take_offers(&mut self, step: &mut Step) -> Offers {
+        let mut offers = if step.is_subscribed { take(&mut self.offers) } else { Vec::new() };
         self.offers.clear();
+        self.decline_late_agents(&mut offers, step);
         self.offered_agents.extend(offers.iter().map(|offer| offer.agent_id.clone()));
         Offers::new(offers, self.offered_agents.len(), step.now)
     }

@@ -270,3 +270,74 @@ fn late_agent_without_the_task_gets_a_new_one() {
     harness.set("b1", Condition::Normal).offer_at_once().run(3);
     assert_eq!(harness.launches().len(), 2);
 }
+
+/// Restores a backup under a new master, without the agent `b1`.
+fn restore_without_b1(harness: &mut Harness, backup: Vec<Vec<u8>>, is_given_up: bool) {
+    harness.cluster.fail_over();
+    harness.set("b1", Condition::Absent).restore(backup).run(30);
+    if is_given_up {
+        harness.scheduler.stop_waiting(harness.now()).unwrap().unwrap();
+        harness.fail_over_after_a_step().run(30);
+    }
+}
+
+#[test]
+fn room_on_a_late_agent_does_not_replace_the_task_that_it_brings() {
+    for is_given_up in [false, true] {
+        let mut harness = Harness::new(&["a1", "b1"]);
+        harness.apply("command = 'serve'; placement.attributes.zone = 'b'; restart.delay = '5s'").run(3);
+        let first = harness.tasks().remove(0);
+        harness.end_task(&first, TaskState::TaskFailed).run(1);
+        let backup = harness.backup();
+        harness.run(30);
+        let before = (harness.tasks(), 2);
+        restore_without_b1(&mut harness, backup, is_given_up);
+        harness.set("b1", Condition::Normal).offer_at_once().run(60);
+        assert_eq!((harness.tasks(), harness.launches().len()), before, "{is_given_up}");
+    }
+}
+
+/// Returns a cluster whose run has got its task on `b1` after the backup, and that backup. Before, the run was pending,
+/// or had a task on `a1` of which the master knows nothing now.
+fn run_started_after_a_backup(is_retry: bool) -> (Harness, Vec<Vec<u8>>) {
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.set("b1", Condition::Deactivated);
+    if !is_retry {
+        harness.set("a1", Condition::Deactivated);
+    }
+    harness.apply("command = 'serve'; kind = 'batch'; restart.retries = 1").run(5);
+    let backup = harness.backup();
+    harness.set("a1", Condition::Deactivated).set("b1", Condition::Normal);
+    for task in harness.tasks() {
+        harness.end_task(&task, TaskState::TaskFailed);
+    }
+    harness.run(60);
+    assert_eq!(harness.placement(), "b1");
+    (harness, backup)
+}
+
+#[test]
+fn run_continues_when_a_late_agent_brings_its_task() {
+    for (is_retry, is_given_up) in [(false, false), (false, true), (true, false), (true, true)] {
+        let (mut harness, backup) = run_started_after_a_backup(is_retry);
+        let before = (harness.tasks(), harness.launches().len(), JobState::Running);
+        restore_without_b1(&mut harness, backup, is_given_up);
+        harness.set("b1", Condition::Normal).run(100);
+        let after = (harness.tasks(), harness.launches().len(), harness.state());
+        assert_eq!(after, before, "{is_retry}, {is_given_up}");
+        harness.end_task(&before.0[0], TaskState::TaskFinished).run(5);
+        assert_eq!(harness.state(), JobState::Succeeded, "{is_retry}, {is_given_up}");
+    }
+}
+
+#[test]
+fn run_that_the_operator_has_ended_does_not_continue() {
+    for change in [Change::Stop { purge: false }, Change::Restart { pull: false }] {
+        let (mut harness, backup) = run_started_after_a_backup(false);
+        let late = harness.tasks().remove(0);
+        restore_without_b1(&mut harness, backup, false);
+        harness.change(change).run(5);
+        harness.set("b1", Condition::Normal).run(100);
+        assert!(!harness.tasks().contains(&late), "{:?}", harness.tasks());
+    }
+}
