@@ -295,7 +295,7 @@ impl Job {
         })
     }
 
-    fn has_newer_task(&self, found: &Found) -> bool {
+    pub(crate) fn has_newer_task(&self, found: &Found) -> bool {
         let Some(instance) = self.instances.get(&found.key) else { return false };
         let live = instance.tasks.iter().map(|task| &task.id);
         let mut ids = live.chain(instance.last_exit.as_ref().map(|exit| &exit.task));

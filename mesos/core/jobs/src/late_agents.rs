@@ -7,6 +7,7 @@
 use mesos_api::v1::Offer;
 
 use crate::adoption::Found;
+use crate::instance::Outcome;
 use crate::inventory::Scope;
 use crate::job::Job;
 use crate::offers;
@@ -53,12 +54,26 @@ impl Job {
     /// Continues a run that has ended only because the master lacked this task.
     pub(crate) fn reopen_run(&mut self, found: &Found, step: &mut Step) {
         let number = found.key.run;
-        if !found.is_live() || !self.header.doubtful_runs.contains(&number) {
+        if !found.is_live() || !self.header.doubtful_runs.contains(&number) || self.has_newer_task(found) {
             return;
         }
-        let is_ended = |run: &&mut Run| !run.is_active() && found.belongs_to(run);
+        let is_ended = |run: &&mut Run| {
+            matches!(run.state, RunState::Canceled | RunState::Failed) && found.belongs_to(run)
+        };
         let Some(run) = self.header.edit().runs.iter_mut().find(is_ended) else { return };
         run.state = RunState::Running;
+        let run = *run;
+        // The others may have done their work, so none starts again. The adoption of a task replaces this outcome.
+        self.add_instances(number, run.count);
+        for (_, instance) in self.instances.range_mut(run.keys()) {
+            if instance.tasks.is_empty() {
+                instance.edit().outcome.get_or_insert(Outcome::Failed);
+            }
+        }
+        step.warn(format!(
+            "run {number} of job '{}' continues with the tasks of a late agent; an instance without a known task counts as failed",
+            found.job
+        ));
         self.header.edit().last_result.take_if(|run| run.number == number);
         if self.awaited_run() == Some(number) {
             self.header.edit().current.failure = None;

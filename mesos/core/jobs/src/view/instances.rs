@@ -133,6 +133,10 @@ impl Scheduler {
         let last_exit = exit.map(|exit| exit.message.clone()).unwrap_or_default();
         let own = match (instance.outcome, instance.wait) {
             (Some(Outcome::Succeeded), _) => base.with(InstanceState::Succeeded, Reason::None),
+            (Some(Outcome::Failed), _) if exit.is_none() => {
+                let problem = "the result is unknown, because the log was restored".to_owned();
+                base.with(InstanceState::Failed, Reason::Problem(problem))
+            }
             (Some(Outcome::Failed), _) => base
                 .with(InstanceState::Failed, Reason::Problem(format!("no retries left after {last_exit}"))),
             (None, Wait::Backoff { until }) => {

@@ -341,3 +341,41 @@ fn run_that_the_operator_has_ended_does_not_continue() {
         assert!(!harness.tasks().contains(&late), "{:?}", harness.tasks());
     }
 }
+
+/// Returns a restored cluster whose run was pending at the backup, and then got one task on each absent agent.
+fn run_on_absent_agents(agents: &[&str]) -> Harness {
+    let mut harness = Harness::new(agents);
+    for agent in agents {
+        harness.set(agent, Condition::Deactivated);
+    }
+    harness.apply("command = 'serve'; kind = 'batch'; count = 2; placement.spread = 'zone'").run(5);
+    let backup = harness.backup();
+    for agent in agents {
+        harness.set(agent, Condition::Normal);
+    }
+    harness.run(60);
+    assert_eq!(harness.placement(), agents.join(" "));
+    harness.cluster.fail_over();
+    for agent in agents {
+        harness.set(agent, Condition::Absent);
+    }
+    harness.restore(backup).run(30);
+    harness
+}
+
+#[test]
+fn continued_run_does_not_repeat_an_instance_whose_task_is_unknown() {
+    let mut harness = run_on_absent_agents(&["a1", "b1"]);
+    let tasks = harness.tasks();
+    harness.set("a1", Condition::Normal).run(30);
+    assert_eq!((harness.state(), harness.launches().len()), (JobState::Running, 2));
+    let problem = harness.status().instances.into_iter().find_map(|row| row.problem).unwrap();
+    assert!(problem.contains("the result is unknown"), "{problem}");
+    harness.end_task(&tasks[0], TaskState::TaskFinished).run(30);
+    assert_eq!((harness.state(), harness.launches().len()), (JobState::Failed, 2));
+
+    harness.set("b1", Condition::Normal).run(100);
+    assert_eq!((harness.state(), harness.tasks()), (JobState::Running, tasks[1..].to_vec()));
+    harness.end_task(&tasks[1], TaskState::TaskFinished).run(5);
+    assert_eq!((harness.state(), harness.launches().len()), (JobState::Succeeded, 2));
+}
