@@ -34,6 +34,9 @@ pub(crate) struct StoredWait {
     pub(crate) is_behind: bool,
     /// When the copy was made, in seconds since the epoch.
     pub(crate) copied_at: Option<i64>,
+    /// When the first leader of the copy took over, in seconds since the epoch. The log is complete from then on.
+    #[serde(default)]
+    pub(crate) restored_at: Option<i64>,
 }
 
 /// Which jobs must leave their tasks and volumes as they are.
@@ -90,12 +93,20 @@ impl Scheduler {
     }
 
     /// Starts a wait, or turns that of a new server into that of an outdated log.
-    pub(crate) fn begin_wait(&mut self, is_behind: bool) {
+    pub(crate) fn begin_wait(&mut self, is_behind: bool, restored_at: Time) {
         let identity = &mut self.state.identity;
         let first_serial = self.first_serial;
         let copied_at = identity.copied_at.take();
-        let wait = identity.wait.get_or_insert(StoredWait { first_serial, is_behind, copied_at });
+        let wait =
+            identity.wait.get_or_insert(StoredWait { first_serial, is_behind, copied_at, restored_at: None });
+        wait.restored_at = Some(restored_at.as_secs());
         wait.is_behind |= is_behind;
+    }
+
+    /// Returns since when the log has had a leader, as far as the current wait is concerned.
+    pub(crate) fn restored_at(&self) -> Time {
+        let seconds = self.state.identity.wait.and_then(|wait| wait.restored_at);
+        seconds.map_or(self.taken_over_at, |seconds| Time::from_nanos(seconds.saturating_mul(1_000_000_000)))
     }
 
     /// Notes the agents that the master expects, in case it forgets them before the wait begins.

@@ -194,16 +194,18 @@ impl Scheduler {
         let found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
         let is_behind =
             logged.is_backup || has_taken_over || found.iter().any(|task| logged.is_unaware_of(task.serial));
-        let taken_over = self.taken_over_at;
+        // A copy may contain the wait of an earlier restore.
+        let is_new_copy = is_behind && !has_taken_over;
+        let taken_over = if is_new_copy { self.taken_over_at } else { self.restored_at() };
         if is_behind {
             let latest = found.iter().map(|task| task.serial).max().unwrap_or(0);
             self.skip_lost_entries(latest, now);
             for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
                 job.skip_lost_runs(taken_over, now);
             }
-            self.begin_wait(true);
+            self.begin_wait(true, taken_over);
         } else if logged.framework_id.is_none() && self.misses_agents() {
-            self.begin_wait(false);
+            self.begin_wait(false, taken_over);
         }
         let has_waited = self.review_wait(now);
         self.were_agents_absent = !has_waited && self.misses_agents();

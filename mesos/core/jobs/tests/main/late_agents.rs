@@ -379,3 +379,31 @@ fn continued_run_does_not_repeat_an_instance_whose_task_is_unknown() {
     harness.end_task(&tasks[1], TaskState::TaskFinished).run(5);
     assert_eq!((harness.state(), harness.launches().len()), (JobState::Succeeded, 2));
 }
+
+#[test]
+fn later_leader_keeps_a_run_that_was_requested_after_the_restore() {
+    for is_lost in [false, true] {
+        let mut harness = Harness::new(&["a1", "b1"]);
+        harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").run(15);
+        let backup = if is_lost { Vec::new() } else { harness.backup() };
+        restore_without_b1(&mut harness, backup, false);
+        harness.apply("command = 'work'; kind = 'batch'; placement.attributes.zone = 'b'").run(5);
+        harness.fail_over(1).run(30);
+        harness.set("b1", Condition::Normal).run(60);
+        assert_eq!(harness.state(), JobState::Succeeded, "{is_lost}");
+    }
+}
+
+#[test]
+fn backup_from_the_wait_of_an_earlier_restore_does_not_repeat_a_run() {
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").run(15);
+    let first = harness.backup();
+    restore_without_b1(&mut harness, first, false);
+    harness.apply("command = 'work'; kind = 'batch'; placement.attributes.zone = 'b'").run(5);
+    let second = harness.backup();
+    harness.set("b1", Condition::Normal).run(60);
+    harness.cluster.fail_over();
+    harness.restore(second).run(60);
+    assert_eq!((harness.state(), harness.launches().len()), (JobState::Failed, 2));
+}
