@@ -1,0 +1,157 @@
+//! The runs of a log that is behind: which are added, which end, and which continue when a late agent brings a task.
+
+use std::collections::BTreeMap;
+
+use stout::Time;
+
+use crate::adoption::Found;
+use crate::header::Goal;
+use crate::instance::{Exit, Outcome};
+use crate::job::Job;
+use crate::rollout::RolloutState;
+use crate::run::{Run, RunState};
+use crate::spec::Kind;
+use crate::step::Step;
+use crate::task::Task;
+
+/// How many run numbers a restore skips for the runs that were started by hand.
+const RUN_NUMBER_GAP: u64 = 1000;
+/// The number of a schedule's times that are counted one by one.
+const COUNTED_TIMES_MAX: usize = 1000;
+
+impl Job {
+    /// Adds the runs that still have tasks, and keeps the times and numbers of all others from being used again.
+    pub(crate) fn adopt_runs(&mut self, tasks: &[Found], revisions: &BTreeMap<String, u64>, now: Time) {
+        let latest_number = tasks.iter().map(|found| found.key.run).max().unwrap_or(0);
+        let latest_time = tasks.iter().filter_map(|found| found.run_time).max().unwrap_or(0);
+        let is_found =
+            |run: &Run| tasks.iter().any(|it| it.key.run == run.number && it.run_time == Some(run.time));
+        let mut unstarted = self.take_unstarted_runs(|run| !is_found(run));
+        self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(latest_number);
+        self.header.edit().scheduled_until = self.header.scheduled_until.max(latest_time);
+        for found in tasks.iter().filter(|found| found.is_live() && found.key.run > 0) {
+            if self.header.run(found.key.run).is_some() || self.header.goal != Goal::Run {
+                continue;
+            }
+            let revision = found.fingerprint.as_ref().and_then(|it| revisions.get(it));
+            let is_current = revision == Some(&self.header.current.revision);
+            if is_current && self.spec().kind == Kind::Batch {
+                // The file was applied again, and its run is already under way.
+                unstarted.retain(|run| self.is_requested(run.number));
+            }
+            let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
+            let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
+            let run = Run {
+                number: found.key.run,
+                version: self.header.current.number,
+                count: if is_current { launched.max(self.spec().count) } else { launched },
+                time: found.run_time.unwrap_or(now.as_secs()),
+                state: RunState::Running,
+            };
+            self.header.edit().runs.push(run);
+        }
+        self.header.edit().runs.sort_by_key(|run| run.number);
+        self.add_runs_again(unstarted);
+    }
+
+    /// Removes the selected active runs that have launched nothing, so that they can get other numbers.
+    fn take_unstarted_runs(&mut self, is_selected: impl Fn(&Run) -> bool) -> Vec<Run> {
+        let is_unstarted = |run: &&Run| {
+            let mut instances = self.instances.range(run.keys());
+            run.is_active()
+                && instances.all(|(_, instance)| instance.tasks.is_empty() && instance.last_exit.is_none())
+        };
+        let taken: Vec<Run> =
+            self.header.runs.iter().filter(is_unstarted).copied().filter(is_selected).collect();
+        self.header.edit().runs.retain(|run| !taken.contains(run));
+        self.remove_instances(|key| taken.iter().any(|run| run.number == key.run));
+        taken
+    }
+
+    fn add_runs_again(&mut self, runs: Vec<Run>) {
+        for run in runs {
+            let number = run.number.max(self.header.next_run_number());
+            if self.header.awaited_run == Some(run.number) {
+                self.header.edit().awaited_run = Some(number);
+            }
+            if let Some(parameters) = self.header.edit().requested_runs.remove(&run.number) {
+                self.header.edit().requested_runs.insert(number, parameters);
+            }
+            self.header.edit().runs.push(Run { number, state: RunState::Queued, ..run });
+        }
+    }
+
+    /// Gives up the scheduled times and run numbers that lost entries may have used.
+    pub(crate) fn skip_lost_runs(&mut self, taken_over: Time, now: Time) {
+        let has_earlier_run = self.header.runs.iter().any(|run| run.time < taken_over.as_secs());
+        let is_restored = has_earlier_run || self.header.scheduled_until < taken_over.as_secs();
+        if self.is_service() || !is_restored || self.has_skipped_runs {
+            return;
+        }
+        let requested = self.take_unstarted_runs(|run| run.time >= taken_over.as_secs());
+        // This grows with the time, so that a second restore of the same copy passes the runs of the first.
+        let lost = self.count_times_until(now) + RUN_NUMBER_GAP;
+        self.header.edit().skipped_run_numbers = self.header.next_run_number() + lost;
+        self.header.edit().scheduled_until = self.header.scheduled_until.max(now.as_secs());
+        self.add_runs_again(requested);
+    }
+
+    /// Returns at least the number of scheduled times that the log has not handled.
+    fn count_times_until(&self, now: Time) -> u64 {
+        let Some(schedule) = &self.spec().schedule else { return 0 };
+        let from = self.header.scheduled_until;
+        let counted =
+            schedule.upcoming(from).take_while(|time| *time <= now.as_secs()).take(COUNTED_TIMES_MAX).count();
+        if counted < COUNTED_TIMES_MAX { counted as u64 } else { now.as_secs().abs_diff(from) }
+    }
+
+    /// Continues a run that has ended only because the master lacked this task.
+    pub(crate) fn reopen_run(&mut self, found: &Found, step: &mut Step) {
+        let number = found.key.run;
+        if !found.is_live() || !self.header.doubtful_runs.contains(&number) || self.has_newer_task(found) {
+            return;
+        }
+        let is_ended = |run: &&mut Run| {
+            matches!(run.state, RunState::Canceled | RunState::Failed) && found.belongs_to(run)
+        };
+        let Some(run) = self.header.edit().runs.iter_mut().find(is_ended) else { return };
+        run.state = RunState::Running;
+        let run = *run;
+        // The others may have done their work, so none starts again. The adoption of a task replaces this outcome.
+        self.add_instances(number, run.count);
+        for (_, instance) in self.instances.range_mut(run.keys()) {
+            if instance.tasks.is_empty() {
+                instance.edit().outcome.get_or_insert(Outcome::Failed);
+            }
+        }
+        step.warn(format!(
+            "run {number} of job '{}' continues with the tasks of a late agent; an instance without a known task counts as failed",
+            found.job
+        ));
+        self.header.edit().last_result.take_if(|run| run.number == number);
+        if self.awaited_run() == Some(number) {
+            self.header.edit().current.failure = None;
+            self.set_rollout(RolloutState::InProgress, None, step);
+        }
+    }
+
+    /// Keeps a run that may have ended in a lost entry from doing its work again.
+    pub(crate) fn end_forgotten_run(&mut self, run: &Run, exists: impl Fn(&Task) -> bool) {
+        for (_, instance) in self.instances.range_mut(run.keys()) {
+            if let Some(task) = instance.edit().tasks.extract_if(.., |task| !exists(task)).last() {
+                self.header.edit().doubtful_runs.insert(run.number);
+                let message = "the result is unknown, because the log was restored".to_owned();
+                instance.edit().last_exit = Some(Exit::new(&task, message));
+                instance.edit().outcome = Some(Outcome::Failed);
+            }
+        }
+        let ended =
+            self.instances.range(run.keys()).filter(|(_, instance)| instance.outcome.is_some()).count();
+        if !self.has_tasks(run) && ended < run.count as usize {
+            self.header.edit().doubtful_runs.insert(run.number);
+            for stored in self.header.edit().runs.iter_mut().filter(|stored| stored.number == run.number) {
+                stored.state = RunState::Canceled;
+            }
+        }
+    }
+}
