@@ -11,7 +11,7 @@ use crate::header::Goal;
 use crate::instance::{InheritedVolumes, Key};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::launch::{DEFINITION_LABEL, GROUP_LABEL, RUN_TIME_LABEL, fingerprint};
+use crate::launch::{DEFINITION_LABEL, GROUP_LABEL, RUN_COUNT_LABEL, RUN_TIME_LABEL, fingerprint};
 use crate::rollout::RolloutState;
 use crate::run::Run;
 use crate::spec::Kind;
@@ -33,6 +33,10 @@ pub(crate) struct Found {
     volume_role: Option<String>,
     pub(crate) fingerprint: Option<String>,
     pub(crate) run_time: Option<i64>,
+    /// The number of instances in its run. Release 0.1.2 does not record it.
+    pub(crate) run_count: Option<u32>,
+    /// Whether its agent was absent at this leader's previous comparison.
+    pub(crate) is_late: bool,
 }
 
 impl Found {
@@ -76,6 +80,8 @@ impl Found {
             volume_role,
             fingerprint: label(DEFINITION_LABEL),
             run_time: label(RUN_TIME_LABEL).and_then(|time| time.parse().ok()),
+            run_count: label(RUN_COUNT_LABEL).and_then(|count| count.parse().ok()),
+            is_late: false,
         })
     }
 
@@ -92,8 +98,9 @@ impl Found {
         (!ids.is_empty() && !are_destroyed).then_some(InheritedVolumes { role, ids })
     }
 
+    /// Its index can be beyond the run's count, if that was inferred from other tasks.
     pub(crate) fn belongs_to(&self, run: &Run) -> bool {
-        run.keys().contains(&self.key) && self.run_time.is_none_or(|time| time == run.time)
+        run.number == self.key.run && self.run_time.is_none_or(|time| time == run.time)
     }
 
     pub(crate) fn is_live(&self) -> bool {
@@ -227,7 +234,8 @@ impl Job {
         if self.is_service() {
             return found.key.run == 0 && Presence::of(&found.status) != Presence::Terminated;
         }
-        self.header.run(found.key.run).is_some_and(|run| run.is_active() && found.belongs_to(run))
+        let has_instance = |run: &Run| found.belongs_to(run) && found.key.index < run.count;
+        self.header.run(found.key.run).is_some_and(|run| run.is_active() && has_instance(run))
     }
 
     fn adopt_task(&mut self, found: Found, step: &mut Step) {

@@ -258,7 +258,7 @@ impl Job {
     }
 
     pub(crate) fn cancel_runs(&mut self) {
-        self.header.edit().doubtful_runs.clear();
+        self.header.edit().inherited_runs.clear();
         for run in self.header.edit().runs.iter_mut().filter(|run| run.is_active()) {
             run.state = RunState::Canceled;
         }
@@ -280,10 +280,10 @@ impl Job {
             run.number >= first_listed || run.is_active() || self.instances.range(run.keys()).next().is_some()
         };
         if !self.header.runs.iter().all(is_kept) {
-            let Header { runs, requested_runs, doubtful_runs, .. } = self.header.edit();
+            let Header { runs, requested_runs, inherited_runs, .. } = self.header.edit();
             runs.retain(is_kept);
             requested_runs.retain(|number, _| runs.iter().any(|run| run.number == *number));
-            doubtful_runs.retain(|number| runs.iter().any(|run| run.number == *number));
+            inherited_runs.retain(|number| runs.iter().any(|run| run.number == *number));
         }
     }
 }

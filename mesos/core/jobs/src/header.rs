@@ -75,9 +75,9 @@ pub(crate) struct Header {
     /// The listed runs that were started with `mesos job run`, by number.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) requested_runs: BTreeMap<u64, Parameters>,
-    /// The listed runs whose tasks the master lacked after a restore. A late agent may still have one.
+    /// The listed runs from before a restore that have been compared with the master. A late agent may have more tasks.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) doubtful_runs: BTreeSet<u64>,
+    pub(crate) inherited_runs: BTreeSet<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -1,12 +1,13 @@
 //! The runs of a log that is behind: which are added, which end, and which continue when a late agent brings a task.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use stout::Time;
 
 use crate::adoption::Found;
-use crate::header::Goal;
-use crate::instance::{Exit, Outcome};
+use crate::header::{Goal, Header};
+use crate::instance::{Exit, Key, Outcome};
 use crate::job::Job;
 use crate::rollout::RolloutState;
 use crate::run::{Run, RunState};
@@ -35,20 +36,27 @@ impl Job {
             }
             let revision = found.fingerprint.as_ref().and_then(|it| revisions.get(it));
             let is_current = revision == Some(&self.header.current.revision);
+            let unstarted_before = unstarted.len();
             if is_current && self.spec().kind == Kind::Batch {
                 // The file was applied again, and its run is already under way.
                 unstarted.retain(|run| self.is_requested(run.number));
             }
             let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
             let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
+            let count = launched.max(found.run_count.unwrap_or(0));
             let run = Run {
                 number: found.key.run,
                 version: self.header.current.number,
-                count: if is_current { launched.max(self.spec().count) } else { launched },
+                count: if is_current { count.max(self.spec().count) } else { count },
                 time: found.run_time.unwrap_or(now.as_secs()),
                 state: RunState::Running,
             };
             self.header.edit().runs.push(run);
+            self.header.edit().inherited_runs.insert(run.number);
+            let is_requested_again = unstarted.len() < unstarted_before;
+            if !is_current || found.is_late && !is_requested_again {
+                self.give_up_instances(run.number, 0..run.count);
+            }
         }
         self.header.edit().runs.sort_by_key(|run| run.number);
         self.add_runs_again(unstarted);
@@ -105,25 +113,22 @@ impl Job {
         if counted < COUNTED_TIMES_MAX { counted as u64 } else { now.as_secs().abs_diff(from) }
     }
 
-    /// Continues a run that has ended only because the master lacked this task.
+    /// Continues a run that has ended, or has too few instances, only because the master lacked this task.
     pub(crate) fn reopen_run(&mut self, found: &Found, step: &mut Step) {
-        let number = found.key.run;
-        if !found.is_live() || !self.header.doubtful_runs.contains(&number) || self.has_newer_task(found) {
+        let Key { run: number, index } = found.key;
+        if !found.is_live() || !self.header.inherited_runs.contains(&number) || self.has_newer_task(found) {
             return;
         }
-        let is_ended = |run: &&mut Run| {
-            matches!(run.state, RunState::Canceled | RunState::Failed) && found.belongs_to(run)
+        let Some(run) = self.header.edit().runs.iter_mut().find(|run| found.belongs_to(run)) else { return };
+        let first_unknown = match run.state {
+            RunState::Canceled | RunState::Failed => 0,
+            _ if index >= run.count => run.count,
+            _ => return,
         };
-        let Some(run) = self.header.edit().runs.iter_mut().find(is_ended) else { return };
         run.state = RunState::Running;
-        let run = *run;
-        // The others may have done their work, so none starts again. The adoption of a task replaces this outcome.
-        self.add_instances(number, run.count);
-        for (_, instance) in self.instances.range_mut(run.keys()) {
-            if instance.tasks.is_empty() {
-                instance.edit().outcome.get_or_insert(Outcome::Failed);
-            }
-        }
+        run.count = run.count.max(index + 1);
+        let unknown = first_unknown..run.count;
+        self.give_up_instances(number, unknown);
         step.warn(format!(
             "run {number} of job '{}' continues with the tasks of a late agent; an instance without a known task counts as failed",
             found.job
@@ -135,11 +140,30 @@ impl Job {
         }
     }
 
+    /// Starts none of these instances again, because they may have done their work. The adoption of a task replaces the
+    /// outcome.
+    fn give_up_instances(&mut self, run: u64, indexes: Range<u32>) {
+        for index in indexes {
+            let instance = self.instances.get_or_add(Key { run, index });
+            if instance.tasks.is_empty() {
+                instance.edit().outcome.get_or_insert(Outcome::Failed);
+            }
+        }
+    }
+
+    /// What an earlier restore has confirmed about the active runs does not hold for another copy of the log.
+    pub(crate) fn forget_earlier_comparison(&mut self) {
+        let Header { runs, inherited_runs, .. } = self.header.edit();
+        inherited_runs.retain(|number| runs.iter().any(|run| run.number == *number && !run.is_active()));
+    }
+
     /// Keeps a run that may have ended in a lost entry from doing its work again.
     pub(crate) fn end_forgotten_run(&mut self, run: &Run, exists: impl Fn(&Task) -> bool) {
+        // A run that an earlier comparison has confirmed may be waiting for a retry.
+        let mut is_in_doubt = self.header.edit().inherited_runs.insert(run.number);
         for (_, instance) in self.instances.range_mut(run.keys()) {
             if let Some(task) = instance.edit().tasks.extract_if(.., |task| !exists(task)).last() {
-                self.header.edit().doubtful_runs.insert(run.number);
+                is_in_doubt = true;
                 let message = "the result is unknown, because the log was restored".to_owned();
                 instance.edit().last_exit = Some(Exit::new(&task, message));
                 instance.edit().outcome = Some(Outcome::Failed);
@@ -147,8 +171,7 @@ impl Job {
         }
         let ended =
             self.instances.range(run.keys()).filter(|(_, instance)| instance.outcome.is_some()).count();
-        if !self.has_tasks(run) && ended < run.count as usize {
-            self.header.edit().doubtful_runs.insert(run.number);
+        if is_in_doubt && !self.has_tasks(run) && ended < run.count as usize {
             for stored in self.header.edit().runs.iter_mut().filter(|stored| stored.number == run.number) {
                 stored.state = RunState::Canceled;
             }

@@ -5,8 +5,10 @@
 
 use mesos_api::v1::Offer;
 
+use crate::adoption::Found;
 use crate::inventory::Scope;
 use crate::offers;
+use crate::recovery::Verification;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
 
@@ -14,6 +16,12 @@ impl Scheduler {
     /// Records the agents whose tasks the latest inventory has shown.
     pub(crate) fn record_compared_agents(&mut self) {
         self.compared_agents = self.inventory.agents().map(|(id, _)| id.clone()).collect();
+    }
+
+    pub(crate) fn mark_late_tasks(&self, tasks: &mut [Found]) {
+        for found in tasks.iter_mut().filter(|_| self.verification == Verification::Done) {
+            found.is_late = !self.compared_agents.contains(&found.task.agent);
+        }
     }
 
     /// Removes the offers of late agents, and requests their tasks.

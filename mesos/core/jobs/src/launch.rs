@@ -27,10 +27,11 @@ use crate::spec::variables::Origin;
 use crate::spec::{Interval, Program, Secret, Spec};
 use crate::task::Task;
 
-/// The labels by which a server without the log recognizes a task: the [`fingerprint`] of its definition, the time of
-/// its run, and whether it has a group.
+/// The labels by which a server without the log recognizes a task: the [`fingerprint`] of its definition, the time and
+/// the size of its run, and whether it has a group.
 pub(crate) const DEFINITION_LABEL: &str = "mesos.jobs.definition";
 pub(crate) const RUN_TIME_LABEL: &str = "mesos.jobs.run_time";
+pub(crate) const RUN_COUNT_LABEL: &str = "mesos.jobs.run_count";
 pub(crate) const GROUP_LABEL: &str = "mesos.jobs.group";
 
 /// A version, with what all its tasks derive from it.
@@ -151,6 +152,7 @@ impl Launch<'_> {
         }
         if let Some(run) = self.run {
             labels::add(&mut all, RUN_TIME_LABEL, &run.time.to_string());
+            labels::add(&mut all, RUN_COUNT_LABEL, &run.count.to_string());
         }
         if self.spec().update.stop_first {
             labels::add(&mut all, STOPS_FIRST_LABEL, "true");

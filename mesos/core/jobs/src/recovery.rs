@@ -191,7 +191,8 @@ impl Scheduler {
         self.find_stranded_tasks(&tasks, now);
         let logged = self.state.identity.clone();
         let own = tasks.into_iter().filter(|task| logged.owns(task));
-        let found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
+        let mut found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
+        self.mark_late_tasks(&mut found);
         let is_behind =
             logged.is_backup || has_taken_over || found.iter().any(|task| logged.is_unaware_of(task.serial));
         // A copy may contain the wait of an earlier restore.
@@ -202,6 +203,9 @@ impl Scheduler {
             self.skip_lost_entries(latest, now);
             for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
                 job.skip_lost_runs(taken_over, now);
+                if is_new_copy {
+                    job.forget_earlier_comparison();
+                }
             }
             self.begin_wait(true, taken_over);
         } else if logged.framework_id.is_none() && self.misses_agents() {

@@ -1,10 +1,11 @@
 //! Agents that answer late after the log was restored or lost.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
 use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RolloutState};
+use mesos_jobs::{Change, RolloutState, RunState};
 
 use crate::harness::{Condition, Harness};
 use crate::services::running;
@@ -406,4 +407,73 @@ fn backup_from_the_wait_of_an_earlier_restore_does_not_repeat_a_run() {
     harness.cluster.fail_over();
     harness.restore(second).run(60);
     assert_eq!((harness.state(), harness.launches().len()), (JobState::Failed, 2));
+}
+
+#[test]
+fn late_agent_does_not_cancel_a_run_that_waits_for_a_retry() {
+    let mut harness = Harness::new(&["a1", "b1"]);
+    let placement = "placement.attributes.zone = 'a'";
+    let file =
+        format!("command = 'serve'; kind = 'batch'; restart.retries = 1; restart.delay = '20s'; {placement}");
+    harness.apply(&file).run(5);
+    let backup = harness.backup();
+    restore_without_b1(&mut harness, backup, false);
+    let first = harness.tasks().remove(0);
+    harness.end_task(&first, TaskState::TaskFailed).run(2);
+    harness.set("b1", Condition::Normal).run(60);
+    assert_eq!((harness.state(), harness.launches().len()), (JobState::Running, 2));
+}
+
+/// Returns a cluster with a run that is newer than the backup, with one task on each agent, and that backup.
+fn run_after_a_backup(command_at_backup: &str, count_at_backup: u32) -> (Harness, Vec<Vec<u8>>) {
+    let file = |command: &str, count: u32| {
+        format!(
+            "command = '{command}'; count = {count}; kind = 'batch'; manual = true; placement.spread = 'zone'"
+        )
+    };
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply(&file(command_at_backup, count_at_backup)).run(5);
+    let backup = harness.backup();
+    harness.apply(&file("serve", 2)).change(Change::Run { parameters: BTreeMap::new() }).run(15);
+    assert_eq!(harness.placement(), "a1 b1");
+    (harness, backup)
+}
+
+fn run_states(harness: &Harness) -> Vec<(u32, RunState)> {
+    harness.status().runs.iter().map(|run| (run.count, run.state)).collect()
+}
+
+#[test]
+fn run_of_a_later_version_keeps_the_task_on_a_late_agent() {
+    for has_count_label in [true, false] {
+        let (mut harness, backup) = run_after_a_backup("old", 1);
+        let tasks = harness.tasks();
+        if !has_count_label {
+            harness.cluster.remove_label("mesos.jobs.run_count");
+        }
+        restore_without_b1(&mut harness, backup, false);
+        harness.set("b1", Condition::Normal).run(100);
+        assert_eq!((harness.tasks(), run_states(&harness)), (tasks, vec![(2, RunState::Running)]));
+    }
+}
+
+#[test]
+fn run_of_a_later_version_does_not_succeed_without_all_results() {
+    let (mut harness, backup) = run_after_a_backup("old", 1);
+    let tasks = harness.tasks();
+    harness.end_task(&tasks[1], TaskState::TaskFailed).run(2);
+    harness.cluster.fail_over();
+    harness.restore(backup).run(30);
+    harness.end_task(&tasks[0], TaskState::TaskFinished).run(30);
+    assert_eq!((harness.launches().len(), run_states(&harness)), (2, vec![(2, RunState::Failed)]));
+}
+
+#[test]
+fn run_that_only_a_late_agent_shows_does_not_repeat_an_instance() {
+    let (mut harness, backup) = run_after_a_backup("serve", 2);
+    let tasks = harness.tasks();
+    harness.end_task(&tasks[0], TaskState::TaskFinished).run(2);
+    restore_without_b1(&mut harness, backup, false);
+    harness.set("b1", Condition::Normal).run(100);
+    assert_eq!((harness.launches().len(), harness.tasks()), (2, tasks[1..].to_vec()));
 }

@@ -255,6 +255,13 @@ impl Model {
         self.events.push_back(Event::Disconnected("no master".to_owned()));
     }
 
+    /// Makes the running tasks look like those of a release without this label.
+    pub(crate) fn remove_label(&mut self, key: &str) {
+        for labels in self.tasks.values_mut().filter_map(|task| task.info.labels.as_mut()) {
+            labels.labels.retain(|label| label.key != key);
+        }
+    }
+
     /// Elects a new master, for which the running tasks belong to another framework than that of the next server.
     pub(crate) fn strand_tasks(&mut self) {
         self.fail_over();
