@@ -9,6 +9,7 @@ use crate::adoption::Found;
 use crate::header::{Goal, Header};
 use crate::instance::{Exit, Key, Outcome};
 use crate::job::Job;
+use crate::launch::fingerprint;
 use crate::rollout::RolloutState;
 use crate::run::{Run, RunState};
 use crate::spec::Kind;
@@ -41,20 +42,25 @@ impl Job {
                 // The file was applied again, and its run is already under way.
                 unstarted.retain(|run| self.is_requested(run.number));
             }
+            let is_requested_again = unstarted.len() < unstarted_before;
             let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
             let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
-            let count = launched.max(found.run_count.unwrap_or(0));
+            let mut count = launched.max(found.run_count.unwrap_or(0));
+            if is_requested_again || is_current && found.run_count.is_none() {
+                count = count.max(self.spec().count);
+            }
             let run = Run {
                 number: found.key.run,
                 version: self.header.current.number,
-                count: if is_current { count.max(self.spec().count) } else { count },
+                count,
                 time: found.run_time.unwrap_or(now.as_secs()),
                 state: RunState::Running,
             };
             self.header.edit().runs.push(run);
             self.header.edit().inherited_runs.insert(run.number);
-            let is_requested_again = unstarted.len() < unstarted_before;
-            if !is_current || found.is_late && !is_requested_again {
+            // A definition with secret values has no fingerprint, so it may be the current one.
+            let is_other_version = !is_current && found.fingerprint != fingerprint(self.spec());
+            if is_other_version || found.is_late && !is_requested_again {
                 self.give_up_instances(run.number, 0..run.count);
             }
         }

@@ -477,3 +477,21 @@ fn run_that_only_a_late_agent_shows_does_not_repeat_an_instance() {
     harness.set("b1", Condition::Normal).run(100);
     assert_eq!((harness.launches().len(), harness.tasks()), (2, tasks[1..].to_vec()));
 }
+
+#[test]
+fn adopted_run_with_a_secret_value_starts_its_remaining_instances() {
+    let mut harness = Harness::new(&["a1"]);
+    let file = "command = 'work'; kind = 'batch'; manual = true; count = 3; placement.max_per_agent = 1";
+    harness.apply(&format!("{file}; secrets.KEY.value = 'x'")).run(5);
+    let backup = harness.backup();
+    harness.change(Change::Run { parameters: BTreeMap::new() }).run(2);
+    harness.restore(backup).run(120);
+    assert_eq!((harness.launches().len(), run_states(&harness)), (3, vec![(3, RunState::Succeeded)]));
+}
+
+#[test]
+fn adopted_run_keeps_a_count_that_is_lower_than_that_of_the_backup() {
+    let (mut harness, backup) = run_after_a_backup("serve", 5);
+    harness.restore(backup).run(60);
+    assert_eq!((harness.launches().len(), run_states(&harness)), (2, vec![(2, RunState::Running)]));
+}
