@@ -110,6 +110,14 @@ impl Job {
         self.add_runs_again(requested);
     }
 
+    /// Leaves out the numbers of the runs that may follow `latest` on absent agents.
+    pub(crate) fn skip_runs_of_absent_agents(&mut self, latest: u64) {
+        let last = latest.saturating_add(RUN_NUMBER_GAP);
+        if !self.is_service() && self.header.skipped_run_numbers < last {
+            self.header.edit().skipped_run_numbers = last;
+        }
+    }
+
     /// Returns at least the number of scheduled times that the log has not handled.
     fn count_times_until(&self, now: Time) -> u64 {
         let Some(schedule) = &self.spec().schedule else { return 0 };

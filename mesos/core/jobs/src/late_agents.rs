@@ -37,6 +37,14 @@ impl Scheduler {
         }
     }
 
+    /// Returns whether the log is known to be behind, and absent agents may have tasks that it lacks.
+    pub(crate) fn expects_late_tasks(&self) -> bool {
+        let identity = &self.state.identity;
+        let misses_agents =
+            identity.wait.is_some() || !identity.given_up_agents.is_empty() || self.were_agents_absent;
+        identity.inherited_until > 0 && misses_agents
+    }
+
     fn should_compare_late_agents(&self) -> bool {
         if self.inventory.is_unsupported() {
             return false;

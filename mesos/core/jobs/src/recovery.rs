@@ -354,10 +354,14 @@ impl Scheduler {
         let names: Vec<_> = self.unclaimed.keys().filter(|name| self.may_claim(name)).cloned().collect();
         let claimed: Vec<_> = names.iter().filter_map(|name| self.unclaimed.remove_entry(name)).collect();
         let hold = self.hold();
+        let expects_late_tasks = self.expects_late_tasks();
         for (name, tasks) in claimed {
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };
             self.step.now = now;
             self.step.is_holding = hold.applies_to(job);
+            if expects_late_tasks {
+                job.skip_runs_of_absent_agents(tasks.values().map(|found| found.key.run).max().unwrap_or(0));
+            }
             job.adopt(tasks.into_values().collect(), &self.inventory, &mut self.step);
             self.agenda.wake(&name, now);
             self.must_publish_all = true;

@@ -58,7 +58,11 @@ impl Scheduler {
     /// Decides which instances of a job need a task, and which tasks stop.
     fn plan_job(&mut self, name: &str, step: &mut Step) {
         let hold = self.hold();
+        let expects_late_tasks = self.expects_late_tasks();
         let Some(job) = self.state.jobs.get_mut(name) else { return };
+        if expects_late_tasks {
+            job.skip_runs_of_absent_agents(0);
+        }
         step.due = Time::MAX;
         step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);
         step.author = job.header.author_of_active_change();

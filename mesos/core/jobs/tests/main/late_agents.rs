@@ -495,3 +495,27 @@ fn adopted_run_keeps_a_count_that_is_lower_than_that_of_the_backup() {
     harness.restore(backup).run(60);
     assert_eq!((harness.launches().len(), run_states(&harness)), (2, vec![(2, RunState::Running)]));
 }
+
+#[test]
+fn new_run_after_a_lost_log_does_not_take_the_number_of_a_late_one() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
+    let run = || Change::Run { parameters: BTreeMap::new() };
+    for has_earlier_run in [false, true] {
+        let mut harness = Harness::new(&["a1", "b1"]);
+        harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").apply(FILE);
+        if has_earlier_run {
+            harness.set("b1", Condition::Deactivated).change(run()).run(15);
+        }
+        harness.run(15);
+        harness.set("a1", Condition::Deactivated).set("b1", Condition::Normal).change(run()).run(15);
+        let before = harness.tasks();
+        harness.set("a1", Condition::Normal);
+        restore_without_b1(&mut harness, Vec::new(), false);
+        harness.apply(FILE).run(1);
+        harness.change(run()).run(15);
+        harness.set("b1", Condition::Normal).run(100);
+        let after = harness.tasks();
+        assert!(before.iter().all(|task| after.contains(task)), "{before:?} became {after:?}");
+        assert_eq!(after.len(), before.len() + 1);
+    }
+}
