@@ -110,10 +110,19 @@ impl Job {
         self.add_runs_again(requested);
     }
 
-    /// Leaves out the numbers of the runs that may follow `latest` on absent agents.
-    pub(crate) fn skip_runs_of_absent_agents(&mut self, latest: u64) {
+    /// Leaves out the numbers that runs on absent agents may have. `latest` is the highest one that the master has shown.
+    pub(crate) fn skip_runs_of_absent_agents(&mut self, latest: u64, now: Time) {
+        if self.is_service() {
+            return;
+        }
+        if self.header.skipped_run_numbers < RUN_NUMBER_GAP {
+            // The job is not from a backup, so only the time exceeds the numbers of a predecessor.
+            let unstarted = self.take_unstarted_runs(|_| true);
+            self.header.edit().skipped_run_numbers = now.as_secs().unsigned_abs() + RUN_NUMBER_GAP;
+            self.add_runs_again(unstarted);
+        }
         let last = latest.saturating_add(RUN_NUMBER_GAP);
-        if !self.is_service() && self.header.skipped_run_numbers < last {
+        if self.header.skipped_run_numbers < last {
             self.header.edit().skipped_run_numbers = last;
         }
     }

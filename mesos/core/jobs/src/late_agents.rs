@@ -41,7 +41,7 @@ impl Scheduler {
     pub(crate) fn expects_late_tasks(&self) -> bool {
         let identity = &self.state.identity;
         let misses_agents =
-            identity.wait.is_some() || !identity.given_up_agents.is_empty() || self.were_agents_absent;
+            identity.wait.is_some() || !identity.given_up_agents.is_empty() || self.may_have_missed_jobs();
         identity.inherited_until > 0 && misses_agents
     }
 

@@ -360,7 +360,8 @@ impl Scheduler {
             self.step.now = now;
             self.step.is_holding = hold.applies_to(job);
             if expects_late_tasks {
-                job.skip_runs_of_absent_agents(tasks.values().map(|found| found.key.run).max().unwrap_or(0));
+                let latest = tasks.values().map(|found| found.key.run).max().unwrap_or(0);
+                job.skip_runs_of_absent_agents(latest, now);
             }
             job.adopt(tasks.into_values().collect(), &self.inventory, &mut self.step);
             self.agenda.wake(&name, now);

@@ -61,7 +61,7 @@ impl Scheduler {
         let expects_late_tasks = self.expects_late_tasks();
         let Some(job) = self.state.jobs.get_mut(name) else { return };
         if expects_late_tasks {
-            job.skip_runs_of_absent_agents(0);
+            job.skip_runs_of_absent_agents(0, step.now);
         }
         step.due = Time::MAX;
         step.is_holding = hold.applies_to(job) || self.stranded.jobs.contains(name);

@@ -519,3 +519,22 @@ fn new_run_after_a_lost_log_does_not_take_the_number_of_a_late_one() {
         assert_eq!(after.len(), before.len() + 1);
     }
 }
+
+#[test]
+fn run_of_a_file_applied_after_a_lost_log_decides_the_result_and_spares_earlier_runs() {
+    let file = |version: u32| format!("command = 'serve'; kind = 'batch'; env.VERSION = '{version}'");
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").run(15);
+    harness.set("a1", Condition::Deactivated).apply(&file(1)).run(15);
+    harness.apply(&file(2)).run(15);
+    let before = harness.tasks();
+    harness.set("a1", Condition::Normal);
+    restore_without_b1(&mut harness, Vec::new(), false);
+    harness.apply(&file(3)).run(15);
+    let new = harness.tasks().into_iter().find(|task| !before.contains(task)).unwrap();
+    harness.set("b1", Condition::Normal).run(100);
+    harness.end_task(&new, TaskState::TaskFailed).run(5);
+    assert_eq!(harness.tasks(), before);
+    harness.end_task(&before[0], TaskState::TaskFinished).run(5);
+    assert_eq!(harness.state(), JobState::Failed);
+}
