@@ -11,7 +11,9 @@ use crate::header::Goal;
 use crate::instance::{InheritedVolumes, Key};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::launch::{DEFINITION_LABEL, GROUP_LABEL, RUN_COUNT_LABEL, RUN_TIME_LABEL, fingerprint};
+use crate::launch::{
+    DEFINITION_LABEL, GROUP_LABEL, RUN_COUNT_LABEL, RUN_PARAMETERS_LABEL, RUN_TIME_LABEL, fingerprint,
+};
 use crate::rollout::RolloutState;
 use crate::run::Run;
 use crate::spec::Kind;
@@ -35,6 +37,7 @@ pub(crate) struct Found {
     pub(crate) run_time: Option<i64>,
     /// The number of instances in its run. Release 0.1.2 does not record it.
     pub(crate) run_count: Option<u32>,
+    pub(crate) has_run_parameters: bool,
     /// Whether its agent was absent at this leader's previous comparison.
     pub(crate) is_late: bool,
 }
@@ -81,6 +84,7 @@ impl Found {
             fingerprint: label(DEFINITION_LABEL),
             run_time: label(RUN_TIME_LABEL).and_then(|time| time.parse().ok()),
             run_count: label(RUN_COUNT_LABEL).and_then(|count| count.parse().ok()),
+            has_run_parameters: label(RUN_PARAMETERS_LABEL).is_some(),
             is_late: false,
         })
     }

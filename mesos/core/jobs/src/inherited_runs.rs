@@ -46,7 +46,9 @@ impl Job {
             let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
             let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
             let mut count = launched.max(found.run_count.unwrap_or(0));
-            if is_requested_again || is_current && found.run_count.is_none() {
+            // A definition with secret values has no fingerprint, so it may be the current one.
+            let may_be_current = is_current || found.fingerprint == fingerprint(self.spec());
+            if is_requested_again || may_be_current && found.run_count.is_none() {
                 count = count.max(self.spec().count);
             }
             let run = Run {
@@ -58,10 +60,10 @@ impl Job {
             };
             self.header.edit().runs.push(run);
             self.header.edit().inherited_runs.insert(run.number);
-            // A definition with secret values has no fingerprint, so it may be the current one.
-            let is_other_version = !is_current && found.fingerprint != fingerprint(self.spec());
-            if is_other_version || found.is_late && !is_requested_again {
-                self.give_up_instances(run.number, 0..run.count);
+            if !may_be_current || found.has_run_parameters || found.is_late && !is_requested_again {
+                self.give_up_instances(run.number, 0..count);
+            } else if !is_current {
+                self.give_up_instances(run.number, launched..count);
             }
         }
         self.header.edit().runs.sort_by_key(|run| run.number);

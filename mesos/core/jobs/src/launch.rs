@@ -33,6 +33,8 @@ pub(crate) const DEFINITION_LABEL: &str = "mesos.jobs.definition";
 pub(crate) const RUN_TIME_LABEL: &str = "mesos.jobs.run_time";
 pub(crate) const RUN_COUNT_LABEL: &str = "mesos.jobs.run_count";
 pub(crate) const GROUP_LABEL: &str = "mesos.jobs.group";
+/// Marks a task whose run has set parameters. Their values are only in the log.
+pub(crate) const RUN_PARAMETERS_LABEL: &str = "mesos.jobs.run_has_parameters";
 
 /// A version, with what all its tasks derive from it.
 pub(crate) struct Definition {
@@ -153,6 +155,9 @@ impl Launch<'_> {
         if let Some(run) = self.run {
             labels::add(&mut all, RUN_TIME_LABEL, &run.time.to_string());
             labels::add(&mut all, RUN_COUNT_LABEL, &run.count.to_string());
+        }
+        if self.parameters.is_some_and(|parameters| !parameters.is_empty()) {
+            labels::add(&mut all, RUN_PARAMETERS_LABEL, "true");
         }
         if self.spec().update.stop_first {
             labels::add(&mut all, STOPS_FIRST_LABEL, "true");

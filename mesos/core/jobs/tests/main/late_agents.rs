@@ -479,14 +479,22 @@ fn run_that_only_a_late_agent_shows_does_not_repeat_an_instance() {
 }
 
 #[test]
-fn adopted_run_with_a_secret_value_starts_its_remaining_instances() {
-    let mut harness = Harness::new(&["a1"]);
+fn adopted_run_starts_its_remaining_instances_only_if_their_inputs_are_known() {
     let file = "command = 'work'; kind = 'batch'; manual = true; count = 3; placement.max_per_agent = 1";
-    harness.apply(&format!("{file}; secrets.KEY.value = 'x'")).run(5);
-    let backup = harness.backup();
-    harness.change(Change::Run { parameters: BTreeMap::new() }).run(2);
-    harness.restore(backup).run(120);
-    assert_eq!((harness.launches().len(), run_states(&harness)), (3, vec![(3, RunState::Succeeded)]));
+    for (extra, day, expected) in [
+        ("parameters.DAY = 'none'", None, (3, RunState::Succeeded)),
+        ("parameters.DAY = 'none'", Some("mon"), (1, RunState::Failed)),
+        ("secrets.KEY.value = 'x'", None, (1, RunState::Failed)),
+    ] {
+        let mut harness = Harness::new(&["a1"]);
+        harness.apply(&format!("{file}; {extra}")).run(5);
+        let backup = harness.backup();
+        let parameters = day.map(|day| ("DAY".to_owned(), day.to_owned())).into_iter().collect();
+        harness.change(Change::Run { parameters }).run(2);
+        harness.restore(backup).run(120);
+        let (launches, state) = expected;
+        assert_eq!((harness.launches().len(), run_states(&harness)), (launches, vec![(3, state)]), "{extra}");
+    }
 }
 
 #[test]
