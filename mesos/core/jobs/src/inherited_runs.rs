@@ -119,7 +119,9 @@ impl Job {
         }
         if self.header.skipped_run_numbers < RUN_NUMBER_GAP {
             // The job is not from a backup, so only the time exceeds the numbers of a predecessor.
-            let unstarted = self.take_unstarted_runs(|_| true);
+            // A client follows a requested run by its number, so that one stays.
+            let requested = self.header.requested_runs.clone();
+            let unstarted = self.take_unstarted_runs(|run| !requested.contains_key(&run.number));
             self.header.edit().skipped_run_numbers = now.as_secs().unsigned_abs() + RUN_NUMBER_GAP;
             self.add_runs_again(unstarted);
         }

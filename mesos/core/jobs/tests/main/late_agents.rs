@@ -546,3 +546,18 @@ fn run_of_a_file_applied_after_a_lost_log_decides_the_result_and_spares_earlier_
     harness.end_task(&before[0], TaskState::TaskFinished).run(5);
     assert_eq!(harness.state(), JobState::Failed);
 }
+
+#[test]
+fn run_that_is_requested_before_the_master_responds_keeps_its_number() {
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").run(15);
+    harness.cluster.fail_over();
+    harness.cluster.is_down = true;
+    harness.set("b1", Condition::Absent).restore(Vec::new());
+    harness.apply("command = 'work'; kind = 'batch'; manual = true");
+    harness.change(Change::Run { parameters: BTreeMap::new() }).run(2);
+    harness.cluster.is_down = false;
+    harness.run(60);
+    let runs: Vec<_> = harness.status().runs.iter().map(|run| (run.number, run.state)).collect();
+    assert_eq!(runs, [(1, RunState::Succeeded)]);
+}
