@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::{self, TaskStatus};
-use mesos_task_options::labels;
+use mesos_task_options::labels::{self, OPTIONS_LABEL};
 use stout::Time;
 
 use crate::change::Volumes;
@@ -37,7 +37,8 @@ pub(crate) struct Found {
     pub(crate) run_time: Option<i64>,
     /// The number of instances in its run. Release 0.1.2 does not record it.
     pub(crate) run_count: Option<u32>,
-    pub(crate) has_run_parameters: bool,
+    /// Whether its run has set parameters. Of a task of release 0.1.2, it is only known whether that is possible.
+    pub(crate) may_have_parameters: bool,
     /// Whether its agent was absent at this leader's previous comparison.
     pub(crate) is_late: bool,
 }
@@ -73,6 +74,9 @@ impl Found {
                 (None, None) => {}
             }
         }
+        let run_count = label(RUN_COUNT_LABEL).and_then(|count| count.parse().ok());
+        // Release 0.1.2 gives options to each task of a requested run, but those of a group are not on its main task.
+        let may_be_requested = task.is_group || label(OPTIONS_LABEL).is_some();
         Some(Self {
             job: name.job.to_owned(),
             key: name.key,
@@ -83,8 +87,9 @@ impl Found {
             volume_role,
             fingerprint: label(DEFINITION_LABEL),
             run_time: label(RUN_TIME_LABEL).and_then(|time| time.parse().ok()),
-            run_count: label(RUN_COUNT_LABEL).and_then(|count| count.parse().ok()),
-            has_run_parameters: label(RUN_PARAMETERS_LABEL).is_some(),
+            run_count,
+            may_have_parameters: label(RUN_PARAMETERS_LABEL).is_some()
+                || run_count.is_none() && may_be_requested,
             is_late: false,
         })
     }
@@ -142,7 +147,7 @@ impl Job {
             for found in &tasks {
                 self.reopen_run(found, step);
             }
-            self.adopt_runs(&tasks, &revisions, step.now);
+            self.adopt_runs(&tasks, step);
         }
         let mut latest_hosts = BTreeMap::new();
         for found in tasks.iter().filter(|found| found.local_volumes(inventory).is_some()) {

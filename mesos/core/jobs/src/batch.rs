@@ -7,7 +7,7 @@ use stout::Time;
 
 use crate::error::{Error, require};
 use crate::events::StopReason;
-use crate::header::{Goal, Header};
+use crate::header::{Goal, Header, Unknown};
 use crate::instance::{Outcome, Wait};
 use crate::job::Job;
 use crate::rollout::{FailedTask, RolloutState};
@@ -160,10 +160,15 @@ impl Job {
     /// Starts the tasks of a run, and ends the run when all instances have an outcome.
     fn advance_instances(&mut self, run: &mut Run, step: &mut Step) {
         self.add_instances(run.number, run.count);
+        let unknown = self.header.partly_known_runs.get(&run.number).copied();
         for (_, instance) in self.instances.range_mut(run.keys()) {
             if instance.outcome == Some(Outcome::Succeeded) {
                 instance.stop_all(StopReason::RunEnded, step);
             } else if instance.tasks.is_empty() {
+                if unknown.is_some() && instance.outcome.is_none() && !instance.awaits_missing_task() {
+                    // A new task could do other work than the run was started for.
+                    instance.edit().outcome = Some(Outcome::Failed);
+                }
                 instance.request_task(step);
             } else {
                 instance.wait = Wait::Nothing;
@@ -175,7 +180,8 @@ impl Job {
         if outcomes().any(|outcome| outcome.is_none()) {
             return;
         }
-        if outcomes().any(|outcome| outcome == Some(Outcome::Failed)) {
+        let may_lack_instances = unknown == Some(Unknown::InputsAndCount);
+        if may_lack_instances || outcomes().any(|outcome| outcome == Some(Outcome::Failed)) {
             run.state = RunState::Failed;
         } else {
             run.state = RunState::Succeeded;
@@ -280,10 +286,12 @@ impl Job {
             run.number >= first_listed || run.is_active() || self.instances.range(run.keys()).next().is_some()
         };
         if !self.header.runs.iter().all(is_kept) {
-            let Header { runs, requested_runs, inherited_runs, .. } = self.header.edit();
+            let Header { runs, requested_runs, inherited_runs, partly_known_runs, .. } = self.header.edit();
             runs.retain(is_kept);
-            requested_runs.retain(|number, _| runs.iter().any(|run| run.number == *number));
-            inherited_runs.retain(|number| runs.iter().any(|run| run.number == *number));
+            let is_listed = |number: &u64| runs.iter().any(|run| run.number == *number);
+            requested_runs.retain(|number, _| is_listed(number));
+            inherited_runs.retain(is_listed);
+            partly_known_runs.retain(|number, _| is_listed(number));
         }
     }
 }

@@ -78,6 +78,18 @@ pub(crate) struct Header {
     /// The listed runs from before a restore that have been compared with the master. A late agent may have more tasks.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) inherited_runs: BTreeSet<u64>,
+    /// The listed runs that were adopted without all that defines them, by number. They get no new task.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) partly_known_runs: BTreeMap<u64, Unknown>,
+}
+
+/// What only lost entries have recorded about a run. The variants are part of the stored format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Unknown {
+    /// Its version or its parameters.
+    Inputs,
+    /// Also its number of instances, so that it cannot be known to have succeeded.
+    InputsAndCount,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -1,12 +1,11 @@
 //! The runs of a log that is behind: which are added, which end, and which continue when a late agent brings a task.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use stout::Time;
 
 use crate::adoption::Found;
-use crate::header::{Goal, Header};
+use crate::header::{Goal, Header, Unknown};
 use crate::instance::{Exit, Key, Outcome};
 use crate::job::Job;
 use crate::launch::fingerprint;
@@ -21,9 +20,12 @@ const RUN_NUMBER_GAP: u64 = 1000;
 /// The number of a schedule's times that are counted one by one.
 const COUNTED_TIMES_MAX: usize = 1000;
 
+/// The problem of an instance whose task may have ended in a lost entry.
+pub(crate) const UNKNOWN_RESULT: &str = "the result is unknown, because the log was restored";
+
 impl Job {
     /// Adds the runs that still have tasks, and keeps the times and numbers of all others from being used again.
-    pub(crate) fn adopt_runs(&mut self, tasks: &[Found], revisions: &BTreeMap<String, u64>, now: Time) {
+    pub(crate) fn adopt_runs(&mut self, tasks: &[Found], step: &mut Step) {
         let latest_number = tasks.iter().map(|found| found.key.run).max().unwrap_or(0);
         let latest_time = tasks.iter().filter_map(|found| found.run_time).max().unwrap_or(0);
         let is_found =
@@ -35,39 +37,51 @@ impl Job {
             if self.header.run(found.key.run).is_some() || self.header.goal != Goal::Run {
                 continue;
             }
-            let revision = found.fingerprint.as_ref().and_then(|it| revisions.get(it));
-            let is_current = revision == Some(&self.header.current.revision);
             let unstarted_before = unstarted.len();
-            if is_current && self.spec().kind == Kind::Batch {
+            if self.knows_inputs_of(found) && self.spec().kind == Kind::Batch {
                 // The file was applied again, and its run is already under way.
                 unstarted.retain(|run| self.is_requested(run.number));
             }
-            let is_requested_again = unstarted.len() < unstarted_before;
-            let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
-            let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
-            let mut count = launched.max(found.run_count.unwrap_or(0));
-            // A definition with secret values has no fingerprint, so it may be the current one.
-            let may_be_current = is_current || found.fingerprint == fingerprint(self.spec());
-            if is_requested_again || may_be_current && found.run_count.is_none() {
-                count = count.max(self.spec().count);
-            }
-            let run = Run {
-                number: found.key.run,
-                version: self.header.current.number,
-                count,
-                time: found.run_time.unwrap_or(now.as_secs()),
-                state: RunState::Running,
-            };
-            self.header.edit().runs.push(run);
-            self.header.edit().inherited_runs.insert(run.number);
-            if !may_be_current || found.has_run_parameters || found.is_late && !is_requested_again {
-                self.give_up_instances(run.number, 0..count);
-            } else if !is_current {
-                self.give_up_instances(run.number, launched..count);
-            }
+            let is_applied_again = unstarted.len() < unstarted_before;
+            self.adopt_run(found, tasks, is_applied_again, step);
         }
         self.header.edit().runs.sort_by_key(|run| run.number);
         self.add_runs_again(unstarted);
+    }
+
+    /// Returns whether a new task of the current version would do the same work as this one.
+    fn knows_inputs_of(&self, found: &Found) -> bool {
+        let is_current = found.fingerprint.is_some() && found.fingerprint == fingerprint(self.spec());
+        is_current && (self.spec().parameters.is_empty() || !found.may_have_parameters)
+    }
+
+    /// Adds the run of `found`, which is one of `tasks`.
+    fn adopt_run(&mut self, found: &Found, tasks: &[Found], is_applied_again: bool, step: &mut Step) {
+        let number = found.key.run;
+        let of_run = tasks.iter().filter(|other| other.key.run == number);
+        let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
+        // A definition with secret values has no fingerprint, so it may be the current one.
+        let may_be_current = found.fingerprint == fingerprint(self.spec());
+        let known_count = found.run_count.or(may_be_current.then_some(self.spec().count));
+        let mut count = launched.max(known_count.unwrap_or(0));
+        if is_applied_again {
+            count = count.max(self.spec().count);
+        }
+        let time = found.run_time.unwrap_or(step.now.as_secs());
+        let run = Run { number, version: self.header.current.number, count, time, state: RunState::Running };
+        self.header.edit().runs.push(run);
+        self.header.edit().inherited_runs.insert(number);
+        if known_count.is_none() {
+            self.header.edit().partly_known_runs.insert(number, Unknown::InputsAndCount);
+            step.warn(format!(
+                "run {number} of job '{}' will count as failed, because the log lacks its number of instances",
+                found.job
+            ));
+        } else if !self.knows_inputs_of(found) {
+            self.header.edit().partly_known_runs.insert(number, Unknown::Inputs);
+        } else if found.is_late && !is_applied_again {
+            self.give_up_instances(number, 0..count);
+        }
     }
 
     /// Removes the selected active runs that have launched nothing, so that they can get other numbers.
@@ -191,8 +205,7 @@ impl Job {
         for (_, instance) in self.instances.range_mut(run.keys()) {
             if let Some(task) = instance.edit().tasks.extract_if(.., |task| !exists(task)).last() {
                 is_in_doubt = true;
-                let message = "the result is unknown, because the log was restored".to_owned();
-                instance.edit().last_exit = Some(Exit::new(&task, message));
+                instance.edit().last_exit = Some(Exit::new(&task, UNKNOWN_RESULT.to_owned()));
                 instance.edit().outcome = Some(Outcome::Failed);
             }
         }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use stout::Time;
 
 use super::{InstanceState, InstanceStatus};
+use crate::inherited_runs::UNKNOWN_RESULT;
 use crate::instance::{Instance, Key, Outcome, Wait};
 use crate::job::{Job, Standing};
 use crate::scheduler::Scheduler;
@@ -134,7 +135,12 @@ impl Scheduler {
         let own = match (instance.outcome, instance.wait) {
             (Some(Outcome::Succeeded), _) => base.with(InstanceState::Succeeded, Reason::None),
             (Some(Outcome::Failed), _) if exit.is_none() => {
-                let problem = "the result is unknown, because the log was restored".to_owned();
+                base.with(InstanceState::Failed, Reason::Problem(UNKNOWN_RESULT.to_owned()))
+            }
+            (Some(Outcome::Failed), _) if job.header.partly_known_runs.contains_key(&key.run) => {
+                let problem = format!(
+                    "{last_exit}; it is not retried, because the log lacks the run's version or parameters"
+                );
                 base.with(InstanceState::Failed, Reason::Problem(problem))
             }
             (Some(Outcome::Failed), _) => base

@@ -498,6 +498,96 @@ fn adopted_run_starts_its_remaining_instances_only_if_their_inputs_are_known() {
 }
 
 #[test]
+fn adopted_task_is_retried_only_if_its_inputs_are_known() {
+    let file = |extra: &str| {
+        format!(
+            "command = 'serve'; kind = 'batch'; manual = true; restart.retries = 2; parameters.DAY = 'none'{extra}"
+        )
+    };
+    for (later, day, is_of_0_1_2, is_retried) in [
+        ("", None, false, true),
+        ("", Some("mon"), false, false),
+        ("", Some("mon"), true, false),
+        ("; env.VERSION = '2'", None, false, false),
+    ] {
+        for is_lost in [false, true] {
+            let mut harness = Harness::new(&["a1"]);
+            harness.apply(&file("")).run(5);
+            let backup = if is_lost { Vec::new() } else { harness.backup() };
+            let parameters = day.map(|day| ("DAY".to_owned(), day.to_owned())).into_iter().collect();
+            harness.apply(&file(later)).change(Change::Run { parameters }).run(5);
+            if is_of_0_1_2 {
+                remove_labels_of_0_1_3(&mut harness);
+            }
+            harness.restore(backup).apply(&file("")).run(30);
+            let task = harness.tasks().remove(0);
+            harness.fail_over(1).end_task(&task, TaskState::TaskFailed).run(120);
+            let (launches, state) = if is_retried { (2, RunState::Running) } else { (1, RunState::Failed) };
+            let case = format!("{later}, {day:?}, {is_of_0_1_2}, {is_lost}");
+            assert_eq!(
+                (harness.launches().len(), run_states(&harness)),
+                (launches, vec![(1, state)]),
+                "{case}"
+            );
+            assert_eq!(harness.reason().contains("it is not retried"), !is_retried, "{case}");
+        }
+    }
+}
+
+fn remove_labels_of_0_1_3(harness: &mut Harness) {
+    harness.cluster.remove_label("mesos.jobs.run_count");
+    harness.cluster.remove_label("mesos.jobs.run_has_parameters");
+}
+
+#[test]
+fn run_with_unknown_inputs_waits_for_its_unreachable_task() {
+    let mut harness = Harness::new(&["a1"]);
+    let file = "command = 'serve'; kind = 'batch'; manual = true; restart.unreachable_delay = '5m'";
+    harness.apply(file).run(5);
+    let backup = harness.backup();
+    harness.apply(&format!("{file}; env.VERSION = '2'"));
+    harness.change(Change::Run { parameters: BTreeMap::new() }).run(5);
+    let task = harness.tasks().remove(0);
+    harness.restore(backup).run(30);
+    harness.set("a1", Condition::Unreachable).run(100);
+    harness.set("a1", Condition::Normal).run(30);
+    harness.end_task(&task, TaskState::TaskFinished).run(5);
+    assert_eq!(run_states(&harness), [(1, RunState::Succeeded)]);
+}
+
+#[test]
+fn run_of_0_1_2_with_an_unknown_count_does_not_succeed() {
+    let (mut harness, backup) = run_after_a_backup("old", 1);
+    let tasks = harness.tasks();
+    remove_labels_of_0_1_3(&mut harness);
+    restore_without_b1(&mut harness, backup, false);
+    harness.end_task(&tasks[0], TaskState::TaskFinished).run(30);
+    assert_eq!(run_states(&harness), [(1, RunState::Failed)]);
+}
+
+#[test]
+fn file_that_is_applied_after_a_lost_log_takes_over_only_a_run_with_default_parameters() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; parameters.DAY = 'none'";
+    for (is_requested, is_of_0_1_2) in [(false, false), (false, true), (true, false), (true, true)] {
+        let mut harness = Harness::new(&["a1"]);
+        harness.apply(FILE).run(5);
+        if is_requested {
+            let first = harness.tasks().remove(0);
+            harness.end_task(&first, TaskState::TaskFinished);
+            harness.change(Change::Run { parameters: [("DAY".to_owned(), "mon".to_owned())].into() }).run(5);
+        }
+        if is_of_0_1_2 {
+            remove_labels_of_0_1_3(&mut harness);
+        }
+        let task = harness.tasks().remove(0);
+        harness.restore(Vec::new()).apply(FILE).run(30);
+        harness.end_task(&task, TaskState::TaskFinished).run(30);
+        let expected = if is_requested { JobState::Running } else { JobState::Succeeded };
+        assert_eq!(harness.state(), expected, "{is_requested}, {is_of_0_1_2}");
+    }
+}
+
+#[test]
 fn adopted_run_keeps_a_count_that_is_lower_than_that_of_the_backup() {
     let (mut harness, backup) = run_after_a_backup("serve", 5);
     harness.restore(backup).run(60);
