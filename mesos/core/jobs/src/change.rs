@@ -152,6 +152,7 @@ impl Scheduler {
             self.approved_claims.extend(users.map(|user| (name.to_owned(), user)));
         }
         let serial = self.serial_of_decision(now);
+        let may_lack_runs = self.may_lack_runs();
         let next_version = self.state.job(name).map_or(1, |job| job.header.next_version_number());
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         let earlier_rollout = job.header.rollout.id;
@@ -166,7 +167,12 @@ impl Scheduler {
                 job.roll_back(version, spec, now)?;
                 job.allow_volume_change(volumes, now);
             }
-            Change::Run { parameters } => run = Some(job.request_run(parameters, now)),
+            Change::Run { parameters } => {
+                if may_lack_runs {
+                    job.skip_runs_of_absent_agents(0, now);
+                }
+                run = Some(job.request_run(parameters, now));
+            }
             Change::Promote {} => job.promote(now),
             Change::Restart { pull } => job.restart(pull, now),
             Change::Scale { count } => job.scale(count, now),

@@ -17,8 +17,6 @@ use crate::task::Task;
 
 /// How many run numbers a restore skips for the runs that were started by hand.
 const RUN_NUMBER_GAP: u64 = 1000;
-/// The number of a schedule's times that are counted one by one.
-const COUNTED_TIMES_MAX: usize = 1000;
 
 /// The problem of an instance whose task may have ended in a lost entry.
 pub(crate) const UNKNOWN_RESULT: &str = "the result is unknown, because the log was restored";
@@ -45,6 +43,10 @@ impl Job {
             let is_applied_again = unstarted.len() < unstarted_before;
             self.adopt_run(found, tasks, is_applied_again, step);
         }
+        // A client follows a requested run by its number, so that changes only if an earlier run has reached it.
+        let keeps_number = |run: &mut Run| self.is_requested(run.number) && run.number > latest_number;
+        let kept: Vec<_> = unstarted.extract_if(.., keeps_number).collect();
+        self.header.edit().runs.extend(kept.into_iter().map(|run| Run { state: RunState::Queued, ..run }));
         self.header.edit().runs.sort_by_key(|run| run.number);
         self.add_runs_again(unstarted);
     }
@@ -119,8 +121,8 @@ impl Job {
             return;
         }
         let requested = self.take_unstarted_runs(|run| run.time >= taken_over.as_secs());
-        // This grows with the time, so that a second restore of the same copy passes the runs of the first.
-        let lost = self.count_times_until(now) + RUN_NUMBER_GAP;
+        // A schedule has at most one time per second. A second restore of the same copy also passes the runs of the first.
+        let lost = now.as_secs().abs_diff(self.header.scheduled_until) + RUN_NUMBER_GAP;
         self.header.edit().skipped_run_numbers = self.header.next_run_number() + lost;
         self.header.edit().scheduled_until = self.header.scheduled_until.max(now.as_secs());
         self.add_runs_again(requested);
@@ -143,15 +145,6 @@ impl Job {
         if self.header.skipped_run_numbers < last {
             self.header.edit().skipped_run_numbers = last;
         }
-    }
-
-    /// Returns at least the number of scheduled times that the log has not handled.
-    fn count_times_until(&self, now: Time) -> u64 {
-        let Some(schedule) = &self.spec().schedule else { return 0 };
-        let from = self.header.scheduled_until;
-        let counted =
-            schedule.upcoming(from).take_while(|time| *time <= now.as_secs()).take(COUNTED_TIMES_MAX).count();
-        if counted < COUNTED_TIMES_MAX { counted as u64 } else { now.as_secs().abs_diff(from) }
     }
 
     /// Continues a run that has ended, or has too few instances, only because the master lacked this task.

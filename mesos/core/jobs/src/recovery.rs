@@ -54,6 +54,11 @@ impl Identity {
         self.framework_id.as_ref() == Some(&task.framework_id.value)
     }
 
+    /// Returns whether an absent agent may show an earlier framework. A new master learns of one only from its tasks.
+    pub(crate) fn awaits_predecessor(&self) -> bool {
+        self.wait.is_some_and(|wait| !wait.is_behind) || !self.given_up_agents.is_empty()
+    }
+
     /// Returns a serial number that exceeds those of the tasks that lost entries may have launched.
     pub(crate) fn serial_beyond_lost_tasks(&self, now: Time) -> u64 {
         let by_time = serial_beyond_earlier_tasks(now);
@@ -227,10 +232,7 @@ impl Scheduler {
     /// Continues as the framework of a lost log, if there is one. Returns whether there is.
     fn take_over_predecessor(&mut self, frameworks: &[Framework], tasks: &[v1::Task], now: Time) -> bool {
         let identity = &self.state.identity;
-        // A new master learns of the framework only from an agent with its tasks.
-        let is_late =
-            identity.wait.is_some_and(|wait| !wait.is_behind) || !identity.given_up_agents.is_empty();
-        if identity.framework_id.is_some() && !is_late {
+        if identity.framework_id.is_some() && !identity.awaits_predecessor() {
             return false;
         }
         let Some(id) = self.predecessor(frameworks, tasks) else { return false };

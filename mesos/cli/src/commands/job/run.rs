@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use anyhow::{Context, Result, ensure};
 use mesos_daemon::requests::encode;
 use mesos_jobs::view::InstanceState;
-use mesos_jobs::{Parameters, Rollout, RunState};
+use mesos_jobs::{Parameters, Rollout, Run, RunState};
 use serde_json::json;
 
 use super::client::Client;
@@ -36,19 +36,24 @@ pub(super) async fn run(job: &Waited<Named>, given: Vec<(String, String)>) -> Re
     }
     note(&requested);
     let mut interrupts = Interrupts::listen()?;
-    tokio::select! {
+    let time = tokio::select! {
         followed = print_output(&client, job, number) => followed?,
         () = interrupts.next() => {
             note(&format!("the run continues; see 'mesos job logs {} --run {number} --follow'", job.name));
             return Ok(ExitCode::from(INTERRUPTED));
         }
-    }
-    report(&client, job, number).await
+    };
+    report(&client, job, number, time).await
 }
 
-/// Returns when the run has ended.
-async fn print_output(client: &Client, job: &Named, number: u64) -> Result<()> {
+fn listed(runs: &[Run], number: u64) -> Result<&Run> {
+    runs.iter().find(|run| run.number == number).context("the job no longer lists the run")
+}
+
+/// Returns the time of the run when it has ended.
+async fn print_output(client: &Client, job: &Named, number: u64) -> Result<i64> {
     let status = client.status(&job.name).await?;
+    let time = listed(&status.runs, number)?.time;
     let streams: &[Stream] = if job.server.json { &[] } else { &[Stream::Stdout, Stream::Stderr] };
     if status.spec.count > FOLLOWED_MAX && !streams.is_empty() {
         note(&format!("only the output of the first {FOLLOWED_MAX} instances is printed"));
@@ -56,13 +61,19 @@ async fn print_output(client: &Client, job: &Named, number: u64) -> Result<()> {
     let instances = Instances::Below(FOLLOWED_MAX);
     let following =
         Following { job, run: Some(number), instances, container: None, streams, lines: usize::MAX };
-    follow(client, following, status).await
+    follow(client, following, status).await?;
+    Ok(time)
 }
 
-async fn report(client: &Client, job: &Named, number: u64) -> Result<ExitCode> {
+async fn report(client: &Client, job: &Named, number: u64, time: i64) -> Result<ExitCode> {
     let name = &job.name;
     let runs = client.status(name).await?.runs;
-    let run = runs.iter().find(|run| run.number == number).context("the job no longer lists the run")?;
+    let run = listed(&runs, number)?;
+    ensure!(
+        run.time == time,
+        "the job log was outdated, and number {number} belongs to another run; find the result of the requested run in \
+         'mesos job status {name}'"
+    );
     let rows = client.run(name, number).await?;
     let failed = rows.iter().find(|row| row.state == InstanceState::Failed);
     let code = failed.and_then(|row| u8::try_from(row.previous_exit_code?).ok());

@@ -637,17 +637,90 @@ fn run_of_a_file_applied_after_a_lost_log_decides_the_result_and_spares_earlier_
     assert_eq!(harness.state(), JobState::Failed);
 }
 
+fn request_run(harness: &mut Harness) -> u64 {
+    let (request, now) = (Change::Run { parameters: BTreeMap::new() }, harness.now());
+    harness.wake().scheduler.change("job", request, &|_| true, now).unwrap().run.unwrap()
+}
+
+/// Asserts that the earlier tasks still run, and that one more does, which belongs to the run with this number.
+fn assert_run_beside(harness: &Harness, earlier: &[String], number: u64, case: &str) {
+    let (kept, new): (Vec<_>, Vec<_>) = harness.tasks().into_iter().partition(|task| earlier.contains(task));
+    assert_eq!(kept, earlier, "{case}");
+    assert!(
+        matches!(&new[..], [task] if task.ends_with(&format!(".run-{number}"))),
+        "{case}: {number}: {new:?}"
+    );
+}
+
 #[test]
-fn run_that_is_requested_before_the_master_responds_keeps_its_number() {
+fn run_that_is_requested_before_the_master_responds_keeps_its_number_and_spares_earlier_runs() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'";
+    for (has_other_job, is_absent) in [(true, false), (true, true), (false, true)] {
+        for copy in ["none", "without the job", "with the job"] {
+            let mut harness = Harness::new(&["a1", "b1"]);
+            if has_other_job {
+                harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'");
+            }
+            harness.apply_named("idle", FILE).run(15);
+            let without_job = harness.backup();
+            harness.apply(FILE).run(5);
+            let log = match copy {
+                "none" => Vec::new(),
+                "without the job" => without_job,
+                _ => harness.backup(),
+            };
+            request_run(&mut harness);
+            harness.run(15);
+            let earlier = harness.tasks();
+
+            harness.cluster.fail_over();
+            harness.cluster.is_down = true;
+            harness.cluster.is_framework_hidden = !has_other_job && log.is_empty();
+            if is_absent {
+                harness.set("b1", Condition::Absent);
+            }
+            harness.restore(log).apply(FILE);
+            let number = request_run(&mut harness);
+            harness.run(2);
+            harness.cluster.is_down = false;
+            harness.run(60);
+            harness.cluster.is_framework_hidden = false;
+            harness.set("b1", Condition::Normal).run(100);
+            assert_run_beside(&harness, &earlier, number, &format!("{has_other_job}, {is_absent}, {copy}"));
+        }
+    }
+}
+
+#[test]
+fn run_that_is_requested_before_a_late_agent_shows_the_framework_keeps_its_number() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'";
     let mut harness = Harness::new(&["a1", "b1"]);
-    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").run(15);
+    harness.apply(FILE).run(5);
+    request_run(&mut harness);
+    harness.run(15);
+    let earlier = harness.tasks();
     harness.cluster.fail_over();
-    harness.cluster.is_down = true;
-    harness.set("b1", Condition::Absent).restore(Vec::new());
-    harness.apply("command = 'work'; kind = 'batch'; manual = true");
-    harness.change(Change::Run { parameters: BTreeMap::new() }).run(2);
-    harness.cluster.is_down = false;
-    harness.run(60);
-    let runs: Vec<_> = harness.status().runs.iter().map(|run| (run.number, run.state)).collect();
-    assert_eq!(runs, [(1, RunState::Succeeded)]);
+    harness.cluster.is_framework_hidden = true;
+    harness.set("b1", Condition::Absent).restore(Vec::new()).apply(FILE).run(60);
+    let number = request_run(&mut harness);
+    harness.run(30);
+    harness.cluster.is_framework_hidden = false;
+    harness.set("b1", Condition::Normal).run(100);
+    assert_run_beside(&harness, &earlier, number, "");
+}
+
+#[test]
+fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first() {
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply("command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'").run(5);
+    let backup = harness.backup();
+    harness.restore(backup.clone()).run(30);
+    request_run(&mut harness);
+    harness.run(15);
+    let earlier = harness.tasks();
+    restore_without_b1(&mut harness, backup, false);
+    let number = request_run(&mut harness);
+    harness.run(30);
+    harness.set("b1", Condition::Normal).run(100);
+    assert_run_beside(&harness, &earlier, number, "");
 }

@@ -189,7 +189,7 @@ fn rules_hold_with_hidden_state_for_10_000_seeds() {
 fn rules_hold_for_seeds_that_found_faults() {
     for seed in [
         105, 577, 1342, 1521, 193, 8015, 9058, 2355, 2503, 2715, 3043, 3707, 4096, 4964, 5269, 7016, 7774,
-        8195,
+        8195, 7380, 7668, 9136,
     ] {
         simulate(seed..seed + 1);
     }
