@@ -62,7 +62,15 @@ impl Job {
         if self.spec().kind != Kind::Batch || self.spec().manual {
             return self.header.awaited_run;
         }
-        self.header.runs.iter().map(|run| run.number).rfind(|number| !self.is_requested(*number))
+        self.header.runs.iter().rfind(|run| self.is_run_of_file(run)).map(|run| run.number)
+    }
+
+    /// Returns whether a run does all the work of its version's file, so that its result is that of the file.
+    pub(crate) fn is_run_of_file(&self, run: &Run) -> bool {
+        let may_have_other_inputs =
+            self.is_requested(run.number) || self.header.partly_known_runs.contains_key(&run.number);
+        // An adopted run can have fewer instances than the version that the log has.
+        !may_have_other_inputs && run.count >= self.header.version_of_run(run).spec.count
     }
 
     pub(crate) fn is_requested(&self, run: u64) -> bool {

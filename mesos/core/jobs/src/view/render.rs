@@ -188,9 +188,8 @@ impl Job {
         if header.goal != Goal::Run {
             return if header.rollout.state.is_active() { JobState::Stopping } else { JobState::Stopped };
         }
-        // The result of a requested run is not that of the rollout.
-        let was_requested = header.runs.last().is_some_and(|run| self.is_requested(run.number));
-        let follows_runs = self.spec().kind == Kind::Scheduled || self.spec().manual || was_requested;
+        let has_later_run = header.runs.last().is_some_and(|run| !self.is_run_of_file(run));
+        let follows_runs = self.spec().kind == Kind::Scheduled || self.spec().manual || has_later_run;
         match (self.spec().kind, header.rollout.state) {
             _ if header.runs.iter().any(Run::is_active) => JobState::Running,
             _ if follows_runs && self.has_failed_last_run() => JobState::Failed,

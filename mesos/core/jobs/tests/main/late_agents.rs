@@ -7,7 +7,7 @@ use mesos_api::v1::TaskState;
 use mesos_jobs::view::JobState;
 use mesos_jobs::{Change, RolloutState, RunState};
 
-use crate::harness::{Condition, Harness};
+use crate::harness::{Condition, Harness, spec};
 use crate::services::running;
 use crate::volumes::{database, started};
 
@@ -584,6 +584,38 @@ fn file_that_is_applied_after_a_lost_log_takes_over_only_a_run_with_default_para
         harness.end_task(&task, TaskState::TaskFinished).run(30);
         let expected = if is_requested { JobState::Running } else { JobState::Succeeded };
         assert_eq!(harness.state(), expected, "{is_requested}, {is_of_0_1_2}");
+    }
+}
+
+#[test]
+fn result_of_an_adopted_run_with_other_work_is_not_that_of_the_file() {
+    let file = |extra: &str| format!("command = 'serve'; kind = 'batch'; parameters.DAY = 'none'; {extra}");
+    let end_tasks = |harness: &mut Harness, state| {
+        for task in harness.tasks() {
+            harness.end_task(&task, state);
+        }
+        harness.run(5);
+    };
+    for later in [
+        Change::Run { parameters: [("DAY".to_owned(), "mon".to_owned())].into() },
+        Change::apply(spec(&file("count = 2; env.VERSION = '2'"))),
+        Change::apply(spec(&file("count = 1"))),
+    ] {
+        for (first, second, state, new_tasks) in [
+            (TaskState::TaskFailed, TaskState::TaskFinished, JobState::Succeeded, 2),
+            (TaskState::TaskFinished, TaskState::TaskFailed, JobState::Failed, 0),
+        ] {
+            let mut harness = Harness::new(&["a1"]);
+            harness.apply(&file("count = 2")).run(5);
+            end_tasks(&mut harness, first);
+            let backup = harness.backup();
+            harness.change(later.clone()).run(5);
+            harness.restore(backup).run(30);
+            end_tasks(&mut harness, second);
+            assert_eq!(harness.state(), state, "{later:?}");
+            harness.apply(&file("count = 2")).run(5);
+            assert_eq!(harness.tasks().len(), new_tasks, "{later:?}");
+        }
     }
 }
 
