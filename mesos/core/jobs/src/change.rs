@@ -152,6 +152,7 @@ impl Scheduler {
             self.approved_claims.extend(users.map(|user| (name.to_owned(), user)));
         }
         let serial = self.serial_of_decision(now);
+        let is_unverified = self.may_lack_tasks();
         let may_lack_runs = self.may_lack_runs();
         let next_version = self.state.job(name).map_or(1, |job| job.header.next_version_number());
         let job = self.state.jobs.entry(name.to_owned()).or_default();
@@ -168,7 +169,9 @@ impl Scheduler {
                 job.allow_volume_change(volumes, now);
             }
             Change::Run { parameters } => {
-                if may_lack_runs {
+                if is_unverified {
+                    job.number_runs_by_time(now);
+                } else if may_lack_runs {
                     job.skip_runs_of_absent_agents(0, now);
                 }
                 run = Some(job.request_run(parameters, now));

@@ -21,6 +21,10 @@ const RUN_NUMBER_GAP: u64 = 1000;
 /// The problem of an instance whose task may have ended in a lost entry.
 pub(crate) const UNKNOWN_RESULT: &str = "the result is unknown, because the log was restored";
 
+fn run_number_by_time(now: Time) -> u64 {
+    now.as_secs().unsigned_abs() + RUN_NUMBER_GAP
+}
+
 impl Job {
     /// Adds the runs that still have tasks, and keeps the times and numbers of all others from being used again.
     pub(crate) fn adopt_runs(&mut self, tasks: &[Found], step: &mut Step) {
@@ -120,12 +124,23 @@ impl Job {
         if self.is_service() || !is_restored || self.has_skipped_runs {
             return;
         }
-        let requested = self.take_unstarted_runs(|run| run.time >= taken_over.as_secs());
+        let first_by_time = run_number_by_time(taken_over);
+        let requested =
+            self.take_unstarted_runs(|run| run.time >= taken_over.as_secs() && run.number < first_by_time);
         // A schedule has at most one time per second. A second restore of the same copy also passes the runs of the first.
         let lost = now.as_secs().abs_diff(self.header.scheduled_until) + RUN_NUMBER_GAP;
         self.header.edit().skipped_run_numbers = self.header.next_run_number() + lost;
         self.header.edit().scheduled_until = self.header.scheduled_until.max(now.as_secs());
         self.add_runs_again(requested);
+    }
+
+    /// Continues with numbers that exceed those of any earlier log.
+    pub(crate) fn number_runs_by_time(&mut self, now: Time) {
+        // A client follows a requested run by its number, so that one stays.
+        let requested = self.header.requested_runs.clone();
+        let unstarted = self.take_unstarted_runs(|run| !requested.contains_key(&run.number));
+        self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(run_number_by_time(now));
+        self.add_runs_again(unstarted);
     }
 
     /// Leaves out the numbers that runs on absent agents may have. `latest` is the highest one that the master has shown.
@@ -135,11 +150,7 @@ impl Job {
         }
         if self.header.skipped_run_numbers < RUN_NUMBER_GAP {
             // The job is not from a backup, so only the time exceeds the numbers of a predecessor.
-            // A client follows a requested run by its number, so that one stays.
-            let requested = self.header.requested_runs.clone();
-            let unstarted = self.take_unstarted_runs(|run| !requested.contains_key(&run.number));
-            self.header.edit().skipped_run_numbers = now.as_secs().unsigned_abs() + RUN_NUMBER_GAP;
-            self.add_runs_again(unstarted);
+            self.number_runs_by_time(now);
         }
         let last = latest.saturating_add(RUN_NUMBER_GAP);
         if self.header.skipped_run_numbers < last {

@@ -742,6 +742,29 @@ fn run_that_is_requested_before_a_late_agent_shows_the_framework_keeps_its_numbe
 }
 
 #[test]
+fn requested_run_keeps_its_number_if_the_server_restarts_before_the_master_responds() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
+    for has_backup in [false, true] {
+        let mut harness = Harness::new(&["a1"]);
+        harness.apply(FILE).run(5);
+        let log = if has_backup { harness.backup() } else { Vec::new() };
+        request_run(&mut harness);
+        harness.run(5);
+        // The second round finds a run whose number came from the time, and which is far ahead of the backup.
+        for downtime in [5000, 30] {
+            let earlier = harness.tasks();
+            harness.cluster.is_down = true;
+            harness.restore(log.clone()).apply(FILE).run(5);
+            harness.fail_over(downtime).run(1);
+            let number = request_run(&mut harness);
+            harness.cluster.is_down = false;
+            harness.run(60);
+            assert_run_beside(&harness, &earlier, number, &format!("{has_backup}, {downtime}"));
+        }
+    }
+}
+
+#[test]
 fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first() {
     let mut harness = Harness::new(&["a1", "b1"]);
     harness.apply("command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'").run(5);
