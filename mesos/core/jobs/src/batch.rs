@@ -147,7 +147,10 @@ impl Job {
         let allows_overlap = self.spec().schedule.as_ref().map(|it| it.overlap == Overlap::Allow);
         let mut runs = self.header.runs.clone();
         let mut is_busy = false;
-        for run in &mut runs {
+        // An adopted run is older than a requested one, even if its number is higher.
+        let mut by_age: Vec<_> = runs.iter_mut().collect();
+        by_age.sort_by_key(|run| !self.header.inherited_runs.contains(&run.number));
+        for run in by_age {
             let may_overlap = allows_overlap.unwrap_or(self.is_requested(run.number));
             if run.state == RunState::Queued && (may_overlap || !is_busy) {
                 run.state = RunState::Running;

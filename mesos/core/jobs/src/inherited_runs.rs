@@ -32,7 +32,17 @@ impl Job {
         let latest_time = tasks.iter().filter_map(|found| found.run_time).max().unwrap_or(0);
         let is_found =
             |run: &Run| tasks.iter().any(|it| it.key.run == run.number && it.run_time == Some(run.time));
-        let mut unstarted = self.take_unstarted_runs(|run| !is_found(run));
+        let is_number_used = |run: &Run| tasks.iter().any(|it| it.key.run == run.number);
+        let has_number_of_other = |run: &Run| is_number_used(run) && !is_found(run);
+        let last_copied = self.last_copied_run;
+        let mut unstarted = self.take_unstarted_runs(|run| {
+            has_number_of_other(run) || run.is_active() && run.number > last_copied && !is_found(run)
+        });
+        // A run that has ended without a task only gives up its number.
+        for ended in unstarted.extract_if(.., |run| !run.is_active()) {
+            self.header.edit().requested_runs.remove(&ended.number);
+            self.header.edit().awaited_run.take_if(|number| *number == ended.number);
+        }
         self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(latest_number);
         self.header.edit().scheduled_until = self.header.scheduled_until.max(latest_time);
         for found in tasks.iter().filter(|found| found.is_live() && found.key.run > 0) {
@@ -47,8 +57,8 @@ impl Job {
             let is_applied_again = unstarted.len() < unstarted_before;
             self.adopt_run(found, tasks, is_applied_again, step);
         }
-        // A client follows a requested run by its number, so that changes only if an earlier run has reached it.
-        let keeps_number = |run: &mut Run| self.is_requested(run.number) && run.number > latest_number;
+        // A client follows a requested run by its number, so that changes only if another run has it.
+        let keeps_number = |run: &mut Run| self.is_requested(run.number) && !is_number_used(run);
         let kept: Vec<_> = unstarted.extract_if(.., keeps_number).collect();
         self.header.edit().runs.extend(kept.into_iter().map(|run| Run { state: RunState::Queued, ..run }));
         self.header.edit().runs.sort_by_key(|run| run.number);
@@ -90,12 +100,11 @@ impl Job {
         }
     }
 
-    /// Removes the selected active runs that have launched nothing, so that they can get other numbers.
+    /// Removes the selected runs that have launched nothing, so that they can get other numbers.
     fn take_unstarted_runs(&mut self, is_selected: impl Fn(&Run) -> bool) -> Vec<Run> {
         let is_unstarted = |run: &&Run| {
             let mut instances = self.instances.range(run.keys());
-            run.is_active()
-                && instances.all(|(_, instance)| instance.tasks.is_empty() && instance.last_exit.is_none())
+            instances.all(|(_, instance)| instance.tasks.is_empty() && instance.last_exit.is_none())
         };
         let taken: Vec<Run> =
             self.header.runs.iter().filter(is_unstarted).copied().filter(is_selected).collect();
@@ -125,8 +134,10 @@ impl Job {
             return;
         }
         let first_by_time = run_number_by_time(taken_over);
+        let is_new = |run: &Run| run.time >= taken_over.as_secs();
+        self.last_copied_run = self.header.runs.iter().rfind(|run| !is_new(run)).map_or(0, |run| run.number);
         let requested =
-            self.take_unstarted_runs(|run| run.time >= taken_over.as_secs() && run.number < first_by_time);
+            self.take_unstarted_runs(|run| run.is_active() && is_new(run) && run.number < first_by_time);
         // A schedule has at most one time per second. A second restore of the same copy also passes the runs of the first.
         let lost = now.as_secs().abs_diff(self.header.scheduled_until) + RUN_NUMBER_GAP;
         self.header.edit().skipped_run_numbers = self.header.next_run_number() + lost;
@@ -134,11 +145,14 @@ impl Job {
         self.add_runs_again(requested);
     }
 
-    /// Continues with numbers that exceed those of any earlier log.
+    /// Continues with numbers that an earlier log has not reached by counting.
     pub(crate) fn number_runs_by_time(&mut self, now: Time) {
         // A client follows a requested run by its number, so that one stays.
         let requested = self.header.requested_runs.clone();
-        let unstarted = self.take_unstarted_runs(|run| !requested.contains_key(&run.number));
+        let last_copied = self.last_copied_run;
+        let unstarted = self.take_unstarted_runs(|run| {
+            run.is_active() && run.number > last_copied && !requested.contains_key(&run.number)
+        });
         self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(run_number_by_time(now));
         self.add_runs_again(unstarted);
     }

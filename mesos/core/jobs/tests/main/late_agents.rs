@@ -765,6 +765,73 @@ fn requested_run_keeps_its_number_if_the_server_restarts_before_the_master_respo
 }
 
 #[test]
+fn pending_run_of_a_backup_keeps_its_number_and_its_task() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; placement.attributes.zone = 'b'";
+    for is_absent in [false, true] {
+        let mut harness = Harness::new(&["a1", "b1", "b2"]);
+        harness.set("b1", Condition::Deactivated).set("b2", Condition::Deactivated).apply(FILE).run(5);
+        let backup = harness.backup();
+        harness.set("b1", Condition::Normal).run(15);
+        harness.set("b1", Condition::Deactivated).set("b2", Condition::Normal);
+        harness.change(Change::Run { parameters: BTreeMap::new() }).run(15);
+        let earlier = harness.tasks();
+        assert_eq!(harness.placement(), "b1 b2");
+
+        harness.cluster.fail_over();
+        harness.cluster.is_down = true;
+        harness.set("b1", if is_absent { Condition::Absent } else { Condition::Normal }).restore(backup);
+        let number = request_run(&mut harness);
+        harness.cluster.is_down = false;
+        harness.run(60);
+        harness.set("b1", Condition::Normal).run(100);
+        harness.apply(FILE).run(30);
+        assert_run_beside(&harness, &earlier, number, &format!("{is_absent}"));
+        assert_eq!(run_states(&harness), [(1, RunState::Running); 3], "{is_absent}");
+    }
+}
+
+#[test]
+fn run_that_never_started_gives_up_its_number_to_that_of_a_late_agent() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; placement.attributes.zone = 'b'";
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").apply(FILE).run(15);
+    let earlier = harness.tasks();
+    harness.cluster.fail_over();
+    harness.cluster.is_down = true;
+    harness.set("b1", Condition::Absent).restore(Vec::new()).apply(FILE).run(5);
+    harness.fail_over(5);
+    harness.cluster.is_down = false;
+    harness.run(60);
+    harness.set("b1", Condition::Normal).run(100);
+    assert_eq!((harness.tasks(), harness.state()), (earlier, JobState::Running));
+}
+
+#[test]
+fn requested_run_keeps_its_number_and_waits_for_a_late_run_with_a_higher_one() {
+    let file =
+        "command = 'serve'; kind = 'scheduled'; schedule.cron = '0 0 1 6 *'; placement.attributes.zone = 'b'";
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply(file).run(5);
+    let backup = harness.backup();
+    harness.cluster.is_down = true;
+    harness.restore(backup.clone()).fail_over(1).fail_over_after_a_step().run(1);
+    harness.fail_over(1).run(1);
+    let first = request_run(&mut harness);
+    harness.cluster.is_down = false;
+    harness.run(60);
+    let earlier = harness.tasks();
+
+    restore_without_b1(&mut harness, backup, false);
+    let second = request_run(&mut harness);
+    assert!(second < first, "{second} {first}");
+    harness.run(5);
+    harness.set("b1", Condition::Normal).run(100);
+    assert_eq!(harness.tasks(), earlier);
+    harness.end_task(&earlier[0], TaskState::TaskFinished).run(15);
+    assert_run_beside(&harness, &[], second, "");
+}
+
+#[test]
 fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first() {
     let mut harness = Harness::new(&["a1", "b1"]);
     harness.apply("command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'").run(5);
