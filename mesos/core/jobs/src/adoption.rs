@@ -201,7 +201,7 @@ impl Job {
     }
 
     /// Prepares a job from a backup whose latest task has this serial number.
-    pub(crate) fn prepare_restored(&mut self, launches: u64, now: Time) {
+    pub(crate) fn prepare_restored(&mut self, launches: u64, restored_at: Time, now: Time) {
         // The backups of release 0.1.2 do not say when these decisions were made.
         if self.header.goal != Goal::Run {
             self.header.edit().stopped_at_serial.get_or_insert(launches);
@@ -210,7 +210,7 @@ impl Job {
             instance.edit().released_at_serial.get_or_insert(launches);
         }
         // A run that is requested from now on keeps its number.
-        self.skip_lost_runs(now, now);
+        self.skip_lost_runs(restored_at, now);
         self.has_skipped_runs = true;
     }
 

@@ -15,6 +15,7 @@ use crate::inventory::{AbsentAgent, Scope};
 use crate::job::Job;
 use crate::recovery::Verification;
 use crate::rollout::Progress;
+use crate::run::time_of;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
 use crate::view::{AgentWait, AwaitedAgent};
@@ -106,7 +107,7 @@ impl Scheduler {
     /// Returns since when the log has had a leader, as far as the current wait is concerned.
     pub(crate) fn restored_at(&self) -> Time {
         let seconds = self.state.identity.wait.and_then(|wait| wait.restored_at);
-        seconds.map_or(self.taken_over_at, |seconds| Time::from_nanos(seconds.saturating_mul(1_000_000_000)))
+        seconds.map_or(self.taken_over_at, time_of)
     }
 
     /// Notes the agents that the master expects, in case it forgets them before the wait begins.

@@ -11,7 +11,7 @@ use crate::header::{Goal, Header, Unknown};
 use crate::instance::{Outcome, Wait};
 use crate::job::Job;
 use crate::rollout::{FailedTask, RolloutState};
-use crate::run::{Parameters, Run, RunState};
+use crate::run::{Parameters, Run, RunState, time_of};
 use crate::spec::{Kind, Missed, Overlap, Schedule};
 use crate::step::Step;
 
@@ -39,7 +39,7 @@ impl Job {
             self.advance_each_run(step);
         }
         if let Some(next) = self.next_run() {
-            step.wake_at(Time::from_nanos(next.saturating_mul(1_000_000_000)));
+            step.wake_at(time_of(next));
         }
         self.settle_rollout(step);
         self.forget_old_runs();

@@ -56,6 +56,7 @@ impl State {
             Some(wait) => wait.copied_at,
             None => copied_at.map(Time::as_secs),
         };
-        self.snapshot(Identity { is_backup: true, copied_at, wait: None, ..self.identity.clone() })
+        let identity = self.identity.clone();
+        self.snapshot(Identity { is_backup: true, copied_at, restored_at: None, wait: None, ..identity })
     }
 }

@@ -19,6 +19,7 @@ use stout::Time;
 
 use crate::adoption::Found;
 use crate::inventory::{ClusterView, InventoryError, Scope};
+use crate::run::time_of;
 use crate::scheduler::Scheduler;
 use crate::service::Listing;
 use crate::state::Identity;
@@ -202,7 +203,13 @@ impl Scheduler {
             logged.is_backup || has_taken_over || found.iter().any(|task| logged.is_unaware_of(task.serial));
         // A copy may contain the wait of an earlier restore.
         let is_new_copy = is_behind && !has_taken_over;
-        let taken_over = if is_new_copy { self.taken_over_at } else { self.restored_at() };
+        let taken_over = match logged.restored_at {
+            Some(restored_at) => time_of(restored_at),
+            None if is_new_copy => self.taken_over_at,
+            // A log that began empty has all entries about its own runs.
+            None if has_taken_over && logged.launches == 0 => Time::EPOCH,
+            None => self.restored_at(),
+        };
         if is_behind {
             let latest = found.iter().map(|task| task.serial).max().unwrap_or(0);
             self.skip_lost_entries(latest, now);
@@ -309,6 +316,7 @@ impl Scheduler {
         identity.skipped.clear();
         identity.inherited_until = identity.launches;
         identity.is_backup = false;
+        identity.restored_at = None;
         self.inventory.mark_log_incomplete();
         self.step.warn("the cluster is ahead of the log: adopting the tasks that the log lacks".to_owned());
     }

@@ -5,6 +5,7 @@ use std::fmt;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
+use stout::Time;
 
 use crate::instance::Key;
 
@@ -46,6 +47,11 @@ pub enum RunState {
     Skipped,
     /// No server was the leader in time.
     Missed,
+}
+
+/// Converts seconds since the epoch, in which the log stores times.
+pub(crate) fn time_of(seconds: i64) -> Time {
+    Time::from_nanos(seconds.saturating_mul(1_000_000_000))
 }
 
 impl fmt::Display for RunState {

@@ -31,6 +31,7 @@ use crate::reconciliation::Reconciliation;
 use crate::recovery::Verification;
 use crate::returning::ReturningTasks;
 use crate::room::HeldRoom;
+use crate::run::time_of;
 use crate::spec::Spec;
 use crate::state::{Entry, Identity, Record, State};
 use crate::step::Step;
@@ -192,10 +193,13 @@ impl Scheduler {
         framework.checkpoint = Some(true);
         framework.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
         let mut agenda = Agenda::default();
+        if state.identity.is_backup {
+            state.identity.restored_at.get_or_insert(now.as_secs());
+        }
         for (name, job) in &mut state.jobs {
             job.take_over(now);
-            if state.identity.is_backup && !job.header.is_purged {
-                job.prepare_restored(state.identity.launches, now);
+            if let Some(restored_at) = state.identity.restored_at.filter(|_| !job.header.is_purged) {
+                job.prepare_restored(state.identity.launches, time_of(restored_at), now);
             }
             agenda.record(name, job);
         }

@@ -38,6 +38,9 @@ pub(crate) struct Identity {
     /// When that backup was made, in seconds since the epoch.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) copied_at: Option<i64>,
+    /// When the first leader of that backup took over, in seconds since the epoch.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) restored_at: Option<i64>,
     /// Set while absent agents could contradict the log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) wait: Option<StoredWait>,

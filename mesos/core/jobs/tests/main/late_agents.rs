@@ -811,11 +811,11 @@ fn requested_run_keeps_its_number_and_waits_for_a_late_run_with_a_higher_one() {
     let file =
         "command = 'serve'; kind = 'scheduled'; schedule.cron = '0 0 1 6 *'; placement.attributes.zone = 'b'";
     let mut harness = Harness::new(&["a1", "b1"]);
+    harness.cluster.now += Duration::from_secs(100_000);
     harness.apply(file).run(5);
     let backup = harness.backup();
     harness.cluster.is_down = true;
-    harness.restore(backup.clone()).fail_over(1).fail_over_after_a_step().run(1);
-    harness.fail_over(1).run(1);
+    harness.restore(backup.clone());
     let first = request_run(&mut harness);
     harness.cluster.is_down = false;
     harness.run(60);
@@ -829,6 +829,27 @@ fn requested_run_keeps_its_number_and_waits_for_a_late_run_with_a_higher_one() {
     assert_eq!(harness.tasks(), earlier);
     harness.end_task(&earlier[0], TaskState::TaskFinished).run(15);
     assert_run_beside(&harness, &[], second, "");
+}
+
+#[test]
+fn restart_before_the_comparison_cancels_no_run_from_after_the_restore() {
+    let file = |version: u32| format!("command = 'serve'; kind = 'batch'; env.VERSION = '{version}'");
+    for is_lost in [false, true] {
+        let mut harness = Harness::new(&["a1"]);
+        harness.apply(&file(1)).run(5);
+        let log = if is_lost { Vec::new() } else { harness.backup() };
+        harness.apply(&file(2)).run(15);
+        let earlier = harness.tasks();
+        harness.cluster.is_down = true;
+        harness.restore(log).apply(&file(2)).run(5);
+        let number = request_run(&mut harness);
+        harness.run(5);
+        harness.fail_over(5).run(5);
+        harness.cluster.is_down = false;
+        harness.run(60);
+        harness.apply(&file(2)).run(30);
+        assert_run_beside(&harness, &earlier, number, &format!("{is_lost}"));
+    }
 }
 
 #[test]
