@@ -129,6 +129,11 @@ impl Job {
             return;
         };
         match run.state {
+            RunState::Queued | RunState::Running if self.header.rollout.state == RolloutState::Failed => {
+                // A late agent has shown that the run continues, or that a later one has replaced it.
+                self.header.edit().current.failure = None;
+                self.set_rollout(RolloutState::InProgress, None, step);
+            }
             RunState::Queued | RunState::Running => {}
             RunState::Succeeded => self.set_rollout(RolloutState::Succeeded, None, step),
             RunState::Failed => {

@@ -9,7 +9,6 @@ use crate::header::{Goal, Header, Unknown};
 use crate::instance::{Exit, Key, Outcome};
 use crate::job::Job;
 use crate::launch::fingerprint;
-use crate::rollout::RolloutState;
 use crate::run::{Run, RunState};
 use crate::spec::Kind;
 use crate::step::Step;
@@ -193,10 +192,6 @@ impl Job {
             found.job
         ));
         self.header.edit().last_result.take_if(|run| run.number == number);
-        if self.awaited_run() == Some(number) {
-            self.header.edit().current.failure = None;
-            self.set_rollout(RolloutState::InProgress, None, step);
-        }
     }
 
     /// Starts none of these instances again, because they may have done their work. The adoption of a task replaces the

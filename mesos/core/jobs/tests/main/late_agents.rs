@@ -853,6 +853,21 @@ fn restart_before_the_comparison_cancels_no_run_from_after_the_restore() {
 }
 
 #[test]
+fn later_run_of_the_file_on_a_late_agent_continues_the_rollout() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; placement.attributes.zone = 'b'";
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.set("b1", Condition::Deactivated).apply(FILE).run(5);
+    let backup = harness.backup();
+    harness.change(Change::Restart { pull: false }).set("b1", Condition::Normal).run(15);
+    let tasks = harness.tasks();
+    restore_without_b1(&mut harness, backup, false);
+    assert_eq!(harness.summary().rollout.state, RolloutState::Failed);
+    harness.set("b1", Condition::Normal).run(100);
+    harness.apply(FILE).run(30);
+    assert_eq!((harness.tasks(), harness.summary().rollout.state), (tasks, RolloutState::InProgress));
+}
+
+#[test]
 fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first() {
     let mut harness = Harness::new(&["a1", "b1"]);
     harness.apply("command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'").run(5);
