@@ -27,6 +27,7 @@ fn run_number_by_time(now: Time) -> u64 {
 impl Job {
     /// Adds the runs that still have tasks, and keeps the times and numbers of all others from being used again.
     pub(crate) fn adopt_runs(&mut self, tasks: &[Found], step: &mut Step) {
+        self.forget_runs_of_purged_job(tasks);
         let latest_number = tasks.iter().map(|found| found.key.run).max().unwrap_or(0);
         let latest_time = tasks.iter().filter_map(|found| found.run_time).max().unwrap_or(0);
         let is_found =
@@ -39,8 +40,7 @@ impl Job {
         });
         // A run that has ended without a task only gives up its number.
         for ended in unstarted.extract_if(.., |run| !run.is_active()) {
-            self.header.edit().requested_runs.remove(&ended.number);
-            self.header.edit().awaited_run.take_if(|number| *number == ended.number);
+            self.forget_run(ended.number);
         }
         self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(latest_number);
         self.header.edit().scheduled_until = self.header.scheduled_until.max(latest_time);
@@ -64,6 +64,34 @@ impl Job {
         self.add_runs_again(unstarted);
     }
 
+    /// Forgets the runs that are older than a live one with the same or a lower number. Only a purge restarts the numbers.
+    fn forget_runs_of_purged_job(&mut self, tasks: &[Found]) {
+        let is_listed = |found: &Found| self.header.runs.iter().any(|run| found.belongs_to(run));
+        let unlisted: Vec<_> = tasks.iter().filter(|found| found.is_live() && !is_listed(found)).collect();
+        let is_superseded = |run: &&Run| {
+            // The time alone does not protect a run from after the restore, because an earlier clock may have been ahead.
+            let may_be_new = run.is_active() && run.number > self.last_copied_run;
+            let follows = |found: &&Found| found.key.run <= run.number && found.run_time > Some(run.time);
+            !may_be_new && unlisted.iter().any(follows)
+        };
+        let numbers: Vec<_> = self.header.runs.iter().filter(is_superseded).map(|run| run.number).collect();
+        for number in numbers {
+            self.forget_run(number);
+        }
+    }
+
+    /// Frees a number for another run.
+    fn forget_run(&mut self, number: u64) {
+        let header = self.header.edit();
+        header.runs.retain(|run| run.number != number);
+        header.requested_runs.remove(&number);
+        header.inherited_runs.remove(&number);
+        header.partly_known_runs.remove(&number);
+        header.awaited_run.take_if(|awaited| *awaited == number);
+        header.last_result.take_if(|run| run.number == number);
+        self.instances.remove_if(|key, _| key.run == number);
+    }
+
     /// Returns whether a new task of the current version would do the same work as this one.
     fn knows_inputs_of(&self, found: &Found) -> bool {
         let is_current = found.fingerprint.is_some() && found.fingerprint == fingerprint(self.spec());
@@ -73,7 +101,7 @@ impl Job {
     /// Adds the run of `found`, which is one of `tasks`.
     fn adopt_run(&mut self, found: &Found, tasks: &[Found], is_applied_again: bool, step: &mut Step) {
         let number = found.key.run;
-        let of_run = tasks.iter().filter(|other| other.key.run == number);
+        let of_run = tasks.iter().filter(|other| other.key.run == number && other.run_time == found.run_time);
         let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
         // A definition with secret values has no fingerprint, so it may be the current one.
         let may_be_current = found.fingerprint == fingerprint(self.spec());

@@ -868,6 +868,62 @@ fn later_run_of_the_file_on_a_late_agent_continues_the_rollout() {
 }
 
 #[test]
+fn run_of_a_job_that_was_purged_and_applied_again_after_the_backup_is_adopted() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; placement.attributes.zone = 'b'";
+    for (restarts, has_ended, is_late) in
+        [(0, true, false), (0, false, false), (2, true, false), (2, false, true)]
+    {
+        let mut harness = Harness::new(&["a1", "b1"]);
+        harness.apply(FILE).run(5);
+        for _ in 0..restarts {
+            harness.change(Change::Restart { pull: false }).run(15);
+        }
+        if has_ended {
+            let task = harness.tasks().remove(0);
+            harness.end_task(&task, TaskState::TaskFinished).run(5);
+        }
+        let backup = harness.backup();
+        harness.change(Change::Stop { purge: true }).run(15);
+        harness.apply(FILE).run(15);
+        let tasks = harness.tasks();
+        if is_late {
+            restore_without_b1(&mut harness, backup, false);
+        } else {
+            harness.restore(backup);
+        }
+        harness.set("b1", Condition::Normal).run(100);
+        harness.fail_over(1).apply(FILE).run(30);
+        let case = format!("{restarts}, {has_ended}, {is_late}");
+        assert_eq!(
+            (&harness.tasks(), run_states(&harness)),
+            (&tasks, vec![(1, RunState::Running)]),
+            "{case}"
+        );
+        harness.end_task(&tasks[0], TaskState::TaskFailed).run(5);
+        assert_eq!(harness.state(), JobState::Failed, "{case}");
+    }
+}
+
+#[test]
+fn late_run_from_a_clock_that_was_ahead_does_not_replace_a_new_one() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").apply(FILE).run(15);
+    let now = harness.now();
+    harness.cluster.now += Duration::from_secs(600);
+    request_run(harness.set("a1", Condition::Deactivated));
+    harness.run(15);
+    let earlier = harness.tasks();
+    harness.cluster.now = now + Duration::from_secs(30);
+    restore_without_b1(harness.set("a1", Condition::Normal), Vec::new(), false);
+    let number = request_run(harness.apply(FILE));
+    harness.run(15);
+    harness.set("b1", Condition::Normal).run(100);
+    assert_run_beside(&harness, &earlier, number, "");
+    assert_eq!(run_states(&harness), [(1, RunState::Running); 2]);
+}
+
+#[test]
 fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first() {
     let mut harness = Harness::new(&["a1", "b1"]);
     harness.apply("command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'").run(5);
