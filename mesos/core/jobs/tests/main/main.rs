@@ -21,6 +21,7 @@ mod placement;
 mod preliminary;
 mod provisional;
 mod recovery;
+mod restored_runs;
 mod returning;
 mod room;
 mod runs;
