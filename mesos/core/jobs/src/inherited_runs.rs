@@ -244,7 +244,9 @@ impl Job {
         // A run that an earlier comparison has confirmed may be waiting for a retry.
         let mut is_in_doubt = self.header.edit().inherited_runs.insert(run.number);
         for (_, instance) in self.instances.range_mut(run.keys()) {
-            if let Some(task) = instance.edit().tasks.extract_if(.., |task| !exists(task)).last() {
+            let forgotten = instance.edit().tasks.extract_if(.., |task| !exists(task)).last();
+            // An adopted retry decides the outcome.
+            if let Some(task) = forgotten.filter(|_| instance.tasks.is_empty()) {
                 is_in_doubt = true;
                 instance.edit().last_exit = Some(Exit::new(&task, UNKNOWN_RESULT.to_owned()));
                 instance.edit().outcome = Some(Outcome::Failed);
