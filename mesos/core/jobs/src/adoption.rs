@@ -249,7 +249,7 @@ impl Job {
 
     fn adopt_task(&mut self, found: Found, step: &mut Step) {
         let is_live = found.is_live();
-        let Found { key, mut task, status, .. } = found;
+        let Found { key, serial, mut task, status, .. } = found;
         task.enter(task.phase_after(&status), step.now);
         task.unconfirmed_since = Some(step.now);
         if is_live {
@@ -262,7 +262,11 @@ impl Job {
         }
         // A later task of the instance decides its outcome.
         instance.edit().outcome = None;
-        instance.edit().tasks.push(task);
+        // Of two duplicates, the first is kept. In a run, that must be the one that has done more of the work.
+        let is_later = |other: &Task| TaskName::parse(&other.id).is_some_and(|name| name.serial > serial);
+        let position = instance.tasks.iter().position(is_later).filter(|_| key.run > 0);
+        let position = position.unwrap_or(instance.tasks.len());
+        instance.edit().tasks.insert(position, task);
         if !is_live {
             self.update(key, &status, step.now);
         }
