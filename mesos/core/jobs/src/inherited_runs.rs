@@ -9,6 +9,7 @@ use crate::header::{Goal, Header, Unknown};
 use crate::instance::{Exit, Key, Outcome};
 use crate::job::Job;
 use crate::launch::fingerprint;
+use crate::rollout::RolloutState;
 use crate::run::{Run, RunState};
 use crate::spec::Kind;
 use crate::step::Step;
@@ -27,7 +28,7 @@ fn run_number_by_time(now: Time) -> u64 {
 impl Job {
     /// Adds the runs that still have tasks, and keeps the times and numbers of all others from being used again.
     pub(crate) fn adopt_runs(&mut self, tasks: &[Found], step: &mut Step) {
-        self.forget_runs_of_purged_job(tasks);
+        self.forget_runs_of_purged_job(tasks, step);
         let latest_number = tasks.iter().map(|found| found.key.run).max().unwrap_or(0);
         let latest_time = tasks.iter().filter_map(|found| found.run_time).max().unwrap_or(0);
         let is_found =
@@ -65,17 +66,21 @@ impl Job {
     }
 
     /// Forgets the runs that are older than a live one with the same or a lower number. Only a purge restarts the numbers.
-    fn forget_runs_of_purged_job(&mut self, tasks: &[Found]) {
+    fn forget_runs_of_purged_job(&mut self, tasks: &[Found], step: &mut Step) {
         let is_listed = |found: &Found| self.header.runs.iter().any(|run| found.belongs_to(run));
         let unlisted: Vec<_> = tasks.iter().filter(|found| found.is_live() && !is_listed(found)).collect();
         let is_superseded = |run: &&Run| {
             // The time alone does not protect a run from after the restore, because an earlier clock may have been ahead.
-            let may_be_new = run.is_active() && run.number > self.last_copied_run;
+            let is_old =
+                run.number <= self.last_copied_run || self.header.inherited_runs.contains(&run.number);
             let follows = |found: &&Found| found.key.run <= run.number && found.run_time > Some(run.time);
-            !may_be_new && unlisted.iter().any(follows)
+            (is_old || !run.is_active()) && unlisted.iter().any(follows)
         };
         let numbers: Vec<_> = self.header.runs.iter().filter(is_superseded).map(|run| run.number).collect();
         for number in numbers {
+            if self.awaited_run() == Some(number) && self.header.rollout.state.is_active() {
+                self.set_rollout(RolloutState::Failed, Some(format!("run {number} was canceled")), step);
+            }
             self.forget_run(number);
         }
     }
