@@ -1,6 +1,7 @@
 //! The runs of a log that was restored or lost.
 
 mod numbers;
+mod random;
 
 use std::collections::BTreeMap;
 
