@@ -49,6 +49,9 @@ pub(crate) struct Header {
     /// Numbers up to this one may have been used by runs that the log has lost.
     #[serde(default)]
     pub(crate) skipped_run_numbers: u64,
+    /// The last run that the log had when it was restored. Lost entries may have started it and earlier ones.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) last_copied_run: u64,
     /// The run that most recently succeeded or failed.
     #[serde(default)]
     pub(crate) last_result: Option<Run>,

@@ -35,7 +35,7 @@ impl Job {
             |run: &Run| tasks.iter().any(|it| it.key.run == run.number && it.run_time == Some(run.time));
         let is_number_used = |run: &Run| tasks.iter().any(|it| it.key.run == run.number);
         let has_number_of_other = |run: &Run| is_number_used(run) && !is_found(run);
-        let last_copied = self.last_copied_run;
+        let last_copied = self.header.last_copied_run;
         let mut unstarted = self.take_unstarted_runs(|run| {
             has_number_of_other(run) || run.is_active() && run.number > last_copied && !is_found(run)
         });
@@ -65,23 +65,30 @@ impl Job {
         self.add_runs_again(unstarted);
     }
 
-    /// Forgets the runs that are older than a live one with the same or a lower number. Only a purge restarts the numbers.
+    /// Forgets the runs of the copy whose numbers a later run has reached again. Only a purge restarts the numbers.
     fn forget_runs_of_purged_job(&mut self, tasks: &[Found], step: &mut Step) {
         let is_listed = |found: &Found| self.header.runs.iter().any(|run| found.belongs_to(run));
         let unlisted: Vec<_> = tasks.iter().filter(|found| found.is_live() && !is_listed(found)).collect();
-        let is_superseded = |run: &&Run| {
-            // The time alone does not protect a run from after the restore, because an earlier clock may have been ahead.
-            let is_old =
-                run.number <= self.last_copied_run || self.header.inherited_runs.contains(&run.number);
-            let follows = |found: &&Found| found.key.run <= run.number && found.run_time > Some(run.time);
-            (is_old || !run.is_active()) && unlisted.iter().any(follows)
+        // The last run of a batch job decides its result. The times of a schedule's runs need not follow their numbers.
+        let is_batch = self.spec().kind == Kind::Batch;
+        let supersedes = |found: &Found, run: &Run| {
+            let has_reached = found.key.run == run.number || is_batch && found.key.run < run.number;
+            has_reached && found.run_time > Some(run.time)
         };
-        let numbers: Vec<_> = self.header.runs.iter().filter(is_superseded).map(|run| run.number).collect();
+        let copied = self.header.runs.iter().filter(|run| run.number <= self.header.last_copied_run);
+        let superseded = copied.filter(|run| unlisted.iter().any(|found| supersedes(found, run)));
+        let numbers: Vec<_> = superseded.map(|run| run.number).collect();
         for number in numbers {
+            let name = &self.spec().name;
+            step.warn(format!("forgetting run {number} of job '{name}', which was purged after the backup"));
             if self.awaited_run() == Some(number) && self.header.rollout.state.is_active() {
                 self.set_rollout(RolloutState::Failed, Some(format!("run {number} was canceled")), step);
             }
             self.forget_run(number);
+            if is_batch {
+                self.header.edit().last_copied_run =
+                    self.header.last_copied_run.min(number.saturating_sub(1));
+            }
         }
     }
 
@@ -167,7 +174,8 @@ impl Job {
         }
         let first_by_time = run_number_by_time(taken_over);
         let is_new = |run: &Run| run.time >= taken_over.as_secs();
-        self.last_copied_run = self.header.runs.iter().rfind(|run| !is_new(run)).map_or(0, |run| run.number);
+        let last_copied = self.header.runs.iter().rfind(|run| !is_new(run)).map_or(0, |run| run.number);
+        self.header.edit().last_copied_run = last_copied;
         let requested =
             self.take_unstarted_runs(|run| run.is_active() && is_new(run) && run.number < first_by_time);
         // A schedule has at most one time per second. A second restore of the same copy also passes the runs of the first.
@@ -181,7 +189,7 @@ impl Job {
     pub(crate) fn number_runs_by_time(&mut self, now: Time) {
         // A client follows a requested run by its number, so that one stays.
         let requested = self.header.requested_runs.clone();
-        let last_copied = self.last_copied_run;
+        let last_copied = self.header.last_copied_run;
         let unstarted = self.take_unstarted_runs(|run| {
             run.is_active() && run.number > last_copied && !requested.contains_key(&run.number)
         });

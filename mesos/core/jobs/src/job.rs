@@ -48,8 +48,6 @@ pub(crate) struct Job {
     pub(crate) rivals: Vec<(Key, Task)>,
     /// Whether this leader has given up the run numbers that lost entries may have used.
     pub(crate) has_skipped_runs: bool,
-    /// The last run that an outdated log had at the takeover. Lost entries may have started it and earlier ones.
-    pub(crate) last_copied_run: u64,
     /// What the log has shown of a rollout of 0.1.2.
     pub(crate) replayed: ReplayedRollout,
     pub(crate) confirmation: Confirmation,
@@ -215,7 +213,6 @@ impl Job {
             is_purged: true,
             ..Header::default()
         };
-        self.last_copied_run = 0;
         self.remove_instances(|_| true);
         for instance in self.instances.values_mut() {
             let StoredInstance { mut pin, released, released_at_serial, ambiguous_on, .. } =

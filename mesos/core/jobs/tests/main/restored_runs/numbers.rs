@@ -326,6 +326,38 @@ fn late_run_from_a_clock_that_was_ahead_does_not_replace_a_new_one() {
 }
 
 #[test]
+fn late_run_with_a_lower_number_and_a_later_time_does_not_replace_an_adopted_one() {
+    const FILE: &str = "command = 'serve'; kind = 'scheduled'; schedule.cron = '5 0 * * *'; schedule.overlap = 'allow'; \
+                        restart.retries = 1; resources.cpus = 0.3";
+    for is_lost in [false, true] {
+        let mut harness = Harness::new(&["b1", "b2"]);
+        harness.apply(FILE).run(5);
+        let log = if is_lost { Vec::new() } else { harness.backup() };
+        harness.fail_over(310);
+        request_run(&mut harness);
+        harness.run(15);
+        let runs = harness.status().runs;
+        assert!(runs[0].time > runs[1].time, "{runs:?}");
+        let task_of =
+            |harness: &Harness, run| harness.tasks().into_iter().find(|id| id.ends_with(run)).unwrap();
+        let late = harness.cluster.tasks[&task_of(&harness, "run-1")].info.agent_id.value.clone();
+
+        harness.cluster.fail_over();
+        harness.set(&late, Condition::Absent).restore(log).run(30);
+        harness.apply(FILE).run(5);
+        let first = task_of(&harness, "run-2");
+        harness.end_task(&first, TaskState::TaskFailed).run(15);
+        let tasks = harness.tasks();
+        harness.set(&late, Condition::Normal).run(100);
+        assert_eq!(
+            (harness.tasks(), run_states(&harness)),
+            (tasks, vec![(1, RunState::Running); 2]),
+            "{is_lost}"
+        );
+    }
+}
+
+#[test]
 fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first() {
     let mut harness = Harness::new(&["a1", "b1"]);
     harness.apply("command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'").run(5);
