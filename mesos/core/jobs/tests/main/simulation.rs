@@ -16,6 +16,8 @@ use rules::Rules;
 
 const AGENTS: [&str; 4] = ["a1", "a2", "b1", "b2"];
 const ACTIONS: usize = 25;
+/// A midnight in 2027. Near the epoch, the run numbers that come from the time would be as low as counted ones.
+const START_SECONDS: u64 = 1_798_761_600;
 /// The number of failing seeds after which a sweep ends.
 const FAILURES_MAX: usize = 5;
 
@@ -40,8 +42,10 @@ struct Simulation {
 
 impl Simulation {
     fn new(seed: u64) -> Self {
+        let mut harness = Harness::new(&AGENTS);
+        harness.fail_over(START_SECONDS);
         Self {
-            harness: Harness::new(&AGENTS),
+            harness,
             rules: Rules::default(),
             updates: None,
             random: Xoshiro256PlusPlus::seed_from_u64(seed),
@@ -189,7 +193,7 @@ fn rules_hold_with_hidden_state_for_10_000_seeds() {
 fn rules_hold_for_seeds_that_found_faults() {
     for seed in [
         105, 577, 1342, 1521, 193, 8015, 9058, 2355, 2503, 2715, 3043, 3707, 4096, 4964, 5269, 7016, 7774,
-        8195, 7380, 7668, 9136,
+        8195, 7380, 7668, 9136, 2888,
     ] {
         simulate(seed..seed + 1);
     }
