@@ -88,6 +88,7 @@ mod rollout;
 mod room;
 mod round;
 mod run;
+mod run_numbers;
 mod scheduler;
 #[cfg(test)]
 mod schemas;
