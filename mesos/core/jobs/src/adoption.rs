@@ -12,7 +12,8 @@ use crate::instance::{InheritedVolumes, Key};
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::launch::{
-    DEFINITION_LABEL, GROUP_LABEL, RUN_COUNT_LABEL, RUN_PARAMETERS_LABEL, RUN_TIME_LABEL, fingerprint,
+    DEFINITION_LABEL, GROUP_LABEL, RUN_COUNT_LABEL, RUN_PARAMETERS_LABEL, RUN_TIME_LABEL,
+    VERSION_STAMP_LABEL, fingerprint,
 };
 use crate::rollout::RolloutState;
 use crate::run::Run;
@@ -34,6 +35,7 @@ pub(crate) struct Found {
     pub(crate) status: TaskStatus,
     volume_role: Option<String>,
     pub(crate) fingerprint: Option<String>,
+    pub(crate) version_stamp: Option<String>,
     pub(crate) run_time: Option<i64>,
     /// The number of instances in its run. Release 0.1.2 does not record it.
     pub(crate) run_count: Option<u32>,
@@ -86,6 +88,7 @@ impl Found {
             status: TaskStatus { task_id: info.task_id.clone(), state: info.state, ..latest },
             volume_role,
             fingerprint: label(DEFINITION_LABEL),
+            version_stamp: label(VERSION_STAMP_LABEL),
             run_time: label(RUN_TIME_LABEL).and_then(|time| time.parse().ok()),
             run_count,
             may_have_parameters: label(RUN_PARAMETERS_LABEL).is_some()

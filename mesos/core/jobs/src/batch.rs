@@ -280,8 +280,14 @@ impl Job {
     }
 
     pub(crate) fn cancel_runs(&mut self) {
-        self.header.edit().inherited_runs.clear();
-        for run in self.header.edit().runs.iter_mut().filter(|run| run.is_active()) {
+        self.cancel_runs_except(|_| false);
+    }
+
+    /// `is_spared` selects active runs by their numbers.
+    pub(crate) fn cancel_runs_except(&mut self, is_spared: impl Fn(u64) -> bool) {
+        let Header { runs, inherited_runs, .. } = self.header.edit();
+        inherited_runs.retain(|number| is_spared(*number));
+        for run in runs.iter_mut().filter(|run| run.is_active() && !is_spared(run.number)) {
             run.state = RunState::Canceled;
         }
     }

@@ -130,6 +130,11 @@ pub(crate) struct Version {
 }
 
 impl Version {
+    /// Identifies it among all versions that a job with this name has had, and reveals nothing of its definition.
+    pub(crate) fn stamp(&self) -> String {
+        format!("{}@{}", self.number, self.created.unwrap_or(0))
+    }
+
     pub(crate) fn record_failure(&mut self, error: &str) {
         self.failure = Some(error.chars().take(FAILURE_CHARACTERS_MAX).collect());
     }

@@ -97,7 +97,10 @@ impl Job {
 
     /// Returns whether a new task of the current version would do the same work as this one.
     fn knows_inputs_of(&self, found: &Found) -> bool {
-        let is_current = found.fingerprint.is_some() && found.fingerprint == fingerprint(self.spec());
+        let is_current = match fingerprint(self.spec()) {
+            Some(current) => found.fingerprint == Some(current),
+            None => found.version_stamp == Some(self.header.current.stamp()),
+        };
         is_current && (self.spec().parameters.is_empty() || !found.may_have_parameters)
     }
 

@@ -33,6 +33,8 @@ pub(crate) const DEFINITION_LABEL: &str = "mesos.jobs.definition";
 pub(crate) const RUN_TIME_LABEL: &str = "mesos.jobs.run_time";
 pub(crate) const RUN_COUNT_LABEL: &str = "mesos.jobs.run_count";
 pub(crate) const GROUP_LABEL: &str = "mesos.jobs.group";
+/// Has the [`Version::stamp`] of a run's task whose definition has no fingerprint.
+pub(crate) const VERSION_STAMP_LABEL: &str = "mesos.jobs.version_stamp";
 /// Marks a task whose run has set parameters. Their values are only in the log.
 pub(crate) const RUN_PARAMETERS_LABEL: &str = "mesos.jobs.run_has_parameters";
 
@@ -155,6 +157,9 @@ impl Launch<'_> {
         if let Some(run) = self.run {
             labels::add(&mut all, RUN_TIME_LABEL, &run.time.to_string());
             labels::add(&mut all, RUN_COUNT_LABEL, &run.count.to_string());
+            if self.definition.fingerprint.is_none() {
+                labels::add(&mut all, VERSION_STAMP_LABEL, &self.definition.version.stamp());
+            }
         }
         if self.parameters.is_some_and(|parameters| !parameters.is_empty()) {
             labels::add(&mut all, RUN_PARAMETERS_LABEL, "true");

@@ -114,7 +114,14 @@ impl Job {
         self.begin_rollout(Goal::Run, now);
         self.repair = repair;
         if self.spec().kind == Kind::Batch && !self.spec().manual {
-            self.start_run(now);
+            if is_unchanged {
+                // Such a run may be doing the file's work, so the new one waits for it.
+                let partly_known = self.header.partly_known_runs.clone();
+                self.cancel_runs_except(|number| partly_known.contains_key(&number));
+            } else {
+                self.cancel_runs();
+            }
+            self.add_awaited_run(now);
         }
     }
 
@@ -150,12 +157,12 @@ impl Job {
         }
         self.begin_rollout(Goal::Run, now);
         if self.restarts_with_run(pulls_image) {
-            self.start_run(now);
+            self.cancel_runs();
+            self.add_awaited_run(now);
         }
     }
 
-    fn start_run(&mut self, now: Time) {
-        self.cancel_runs();
+    fn add_awaited_run(&mut self, now: Time) {
         self.header.edit().awaited_run = Some(self.add_run(now.as_secs(), RunState::Queued));
     }
 

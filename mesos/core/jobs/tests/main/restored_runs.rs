@@ -198,7 +198,7 @@ fn adopted_run_starts_its_remaining_instances_only_if_their_inputs_are_known() {
     for (extra, day, expected) in [
         ("parameters.DAY = 'none'", None, (3, RunState::Succeeded)),
         ("parameters.DAY = 'none'", Some("mon"), (1, RunState::Failed)),
-        ("secrets.KEY.value = 'x'", None, (1, RunState::Failed)),
+        ("secrets.KEY.value = 'x'", None, (3, RunState::Succeeded)),
     ] {
         let mut harness = Harness::new(&["a1"]);
         harness.apply(&format!("{file}; {extra}")).run(5);
@@ -251,6 +251,32 @@ fn adopted_task_is_retried_only_if_its_inputs_are_known() {
 fn remove_labels_of_0_1_3(harness: &mut Harness) {
     harness.cluster.remove_label("mesos.jobs.run_count");
     harness.cluster.remove_label("mesos.jobs.run_has_parameters");
+    harness.cluster.remove_label("mesos.jobs.version_stamp");
+}
+
+#[test]
+fn unchanged_file_with_a_secret_value_spares_an_adopted_run() {
+    let file = |secret: &str| format!("command = 'serve'; kind = 'batch'; secrets.KEY.value = '{secret}'");
+    for (later, is_of_0_1_2, is_recognized) in [("x", false, true), ("x", true, false), ("y", false, false)] {
+        let case = format!("{later}, {is_of_0_1_2}");
+        let mut harness = Harness::new(&["a1"]);
+        harness.apply(&file("x")).run(5);
+        let first = harness.tasks().remove(0);
+        harness.end_task(&first, TaskState::TaskFailed).run(5);
+        let backup = harness.backup();
+        harness.apply(&file(later)).run(5);
+        let adopted = harness.tasks();
+        if is_of_0_1_2 {
+            remove_labels_of_0_1_3(&mut harness);
+        }
+        harness.restore(backup).run(30);
+        harness.apply(&file("x")).run(30);
+        assert_eq!(harness.tasks(), adopted, "{case}");
+
+        harness.end_task(&adopted[0], TaskState::TaskFinished).run(15);
+        let expected = if is_recognized { JobState::Succeeded } else { JobState::Running };
+        assert_eq!(harness.state(), expected, "{case}");
+    }
 }
 
 #[test]

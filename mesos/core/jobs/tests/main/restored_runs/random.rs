@@ -20,14 +20,17 @@ const DEFAULT_DAY: &str = "none";
 struct File {
     version: u32,
     count: u32,
+    /// Such a definition has no fingerprint.
+    has_secret: bool,
 }
 
 impl File {
     fn text(self) -> String {
-        let Self { version, count } = self;
+        let Self { version, count, has_secret } = self;
+        let secret = if has_secret { "; secrets.TOKEN.value = 'hidden'" } else { "" };
         format!(
             "command = 'serve'; kind = 'batch'; count = {count}; env.VERSION = '{version}'; restart.retries = 1; \
-             parameters.DAY = '{DEFAULT_DAY}'; placement.attributes.zone = 'b'"
+             parameters.DAY = '{DEFAULT_DAY}'; placement.attributes.zone = 'b'{secret}"
         )
     }
 }
@@ -56,7 +59,7 @@ impl Scenario {
         Self {
             harness: Harness::new(&["a1", AGENTS[0], AGENTS[1]]),
             random: Xoshiro256PlusPlus::seed_from_u64(seed),
-            file: File { version: 1, count: 1 },
+            file: File { version: 1, count: 1, has_secret: seed % 3 == 2 },
             requested: BTreeMap::new(),
             history: Vec::new(),
         }
