@@ -330,10 +330,6 @@ impl Api {
         let author = request.principal.as_ref().and_then(|principal| principal.value.clone());
         let attempt = |test| self.server.change_by(author.clone(), name.clone(), change.clone(), test);
         let changed = async {
-            if matches!(change, Change::Run { .. }) {
-                // A run that is requested before the comparison gets a number with ten digits.
-                self.server.retry_log_check().await;
-            }
             let mut changed = permissions.run(attempt).await?;
             if awaits_log_check(&changed) && self.server.retry_log_check().await {
                 changed = permissions.run(attempt).await?;

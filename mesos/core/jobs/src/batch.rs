@@ -197,7 +197,8 @@ impl Job {
             return;
         }
         let may_lack_instances = unknown == Some(Unknown::InputsAndCount);
-        if may_lack_instances || outcomes().any(|outcome| outcome == Some(Outcome::Failed)) {
+        let is_ambiguous = self.header.withdrawn_run_numbers.contains(&run.number);
+        if may_lack_instances || is_ambiguous || outcomes().any(|outcome| outcome == Some(Outcome::Failed)) {
             run.state = RunState::Failed;
         } else {
             run.state = RunState::Succeeded;
@@ -307,13 +308,9 @@ impl Job {
         let is_kept = |run: &Run| {
             run.number >= first_listed || run.is_active() || self.instances.range(run.keys()).next().is_some()
         };
-        if !self.header.runs.iter().all(is_kept) {
-            let Header { runs, requested_runs, inherited_runs, partly_known_runs, .. } = self.header.edit();
-            runs.retain(is_kept);
-            let is_listed = |number: &u64| runs.iter().any(|run| run.number == *number);
-            requested_runs.retain(|number, _| is_listed(number));
-            inherited_runs.retain(is_listed);
-            partly_known_runs.retain(|number, _| is_listed(number));
+        let unlisted: Vec<_> = self.header.runs.iter().filter(|run| !is_kept(run)).copied().collect();
+        for run in unlisted {
+            self.header.edit().unlist_run(run.number);
         }
     }
 }

@@ -152,8 +152,9 @@ impl Scheduler {
             self.approved_claims.extend(users.map(|user| (name.to_owned(), user)));
         }
         let serial = self.serial_of_decision(now);
-        let is_unverified = self.may_lack_tasks();
-        let may_lack_runs = self.may_lack_runs();
+        // An empty log may be that of a new server, which numbers its runs from 1.
+        let is_unverified = self.may_lack_tasks() && self.state.identity.has_lost_entries();
+        let expects_late_tasks = self.expects_late_tasks();
         let next_version = self.state.job(name).map_or(1, |job| job.header.next_version_number());
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         let earlier_rollout = job.header.rollout.id;
@@ -171,7 +172,7 @@ impl Scheduler {
             Change::Run { parameters } => {
                 if is_unverified {
                     job.number_runs_by_time(now);
-                } else if may_lack_runs {
+                } else if expects_late_tasks {
                     job.skip_runs_of_absent_agents(0, now);
                 }
                 run = Some(job.request_run(parameters, now));

@@ -84,6 +84,10 @@ pub(crate) struct Header {
     /// The listed runs that were adopted without all that defines them, by number. They get no new task.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) partly_known_runs: BTreeMap<u64, Unknown>,
+    /// The numbers that requested runs have given up to the runs of lost entries. A client may still follow one of them,
+    /// so the run that now has it must not succeed.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) withdrawn_run_numbers: BTreeSet<u64>,
 }
 
 /// What only lost entries have recorded about a run. The variants are part of the stored format.
@@ -211,6 +215,13 @@ impl Header {
     pub(crate) fn next_run_number(&self) -> u64 {
         let last = self.runs.last().map_or(0, |run| run.number);
         last.max(self.skipped_run_numbers) + 1
+    }
+
+    pub(crate) fn unlist_run(&mut self, number: u64) {
+        self.runs.retain(|run| run.number != number);
+        self.requested_runs.remove(&number);
+        self.inherited_runs.remove(&number);
+        self.partly_known_runs.remove(&number);
     }
 
     pub(crate) fn switch_to(&mut self, version: Version) {

@@ -32,6 +32,9 @@ impl Job {
         });
         // A run that has ended without a task only gives up its number.
         for ended in unstarted.extract_if(.., |run| !run.is_active()) {
+            if self.is_requested(ended.number) && ended.number > last_copied {
+                self.header.edit().withdrawn_run_numbers.insert(ended.number);
+            }
             self.forget_run(ended.number);
         }
         self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(latest_number);
@@ -86,10 +89,7 @@ impl Job {
     /// Frees a number for another run.
     fn forget_run(&mut self, number: u64) {
         let header = self.header.edit();
-        header.runs.retain(|run| run.number != number);
-        header.requested_runs.remove(&number);
-        header.inherited_runs.remove(&number);
-        header.partly_known_runs.remove(&number);
+        header.unlist_run(number);
         header.awaited_run.take_if(|awaited| *awaited == number);
         header.last_result.take_if(|run| run.number == number);
         self.instances.remove_if(|key, _| key.run == number);
@@ -120,6 +120,12 @@ impl Job {
         let run = Run { number, version: self.header.current.number, count, time, state: RunState::Running };
         self.header.edit().runs.push(run);
         self.header.edit().inherited_runs.insert(number);
+        if self.header.withdrawn_run_numbers.contains(&number) {
+            step.warn(format!(
+                "run {number} of job '{}' will count as failed, because a later request has also received its number",
+                found.job
+            ));
+        }
         if known_count.is_none() {
             self.header.edit().partly_known_runs.insert(number, Unknown::InputsAndCount);
             step.warn(format!(

@@ -45,13 +45,6 @@ impl Scheduler {
         identity.inherited_until > 0 && misses_agents
     }
 
-    /// Returns whether an absent agent may show runs that the log lacks, so that their numbers are not free.
-    pub(crate) fn may_lack_runs(&self) -> bool {
-        let may_find_predecessor =
-            self.state.identity.awaits_predecessor() && self.state.identity.launches == 0;
-        self.expects_late_tasks() || may_find_predecessor
-    }
-
     fn should_compare_late_agents(&self) -> bool {
         if self.inventory.is_unsupported() {
             return false;

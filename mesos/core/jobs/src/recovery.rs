@@ -225,6 +225,11 @@ impl Scheduler {
         }
         let has_waited = self.review_wait(now);
         self.were_agents_absent = !has_waited && self.misses_agents();
+        if has_taken_over && !logged.has_lost_entries() && self.expects_late_tasks() {
+            for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
+                job.withdraw_counted_numbers(now);
+            }
+        }
         let listed = found.iter().map(|found| found.task.id.clone()).collect();
         self.collect_unclaimed(found, &logged);
         if has_waited && self.state.identity.inherited_until > 0 {

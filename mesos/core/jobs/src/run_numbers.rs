@@ -34,6 +34,9 @@ impl Job {
             }
             if let Some(parameters) = self.header.edit().requested_runs.remove(&run.number) {
                 self.header.edit().requested_runs.insert(number, parameters);
+                if number != run.number {
+                    self.header.edit().withdrawn_run_numbers.insert(run.number);
+                }
             }
             self.header.edit().runs.push(Run { number, state: RunState::Queued, ..run });
         }
@@ -67,6 +70,16 @@ impl Job {
         let unstarted = self.take_unstarted_runs(|run| {
             run.is_active() && run.number > last_copied && !requested.contains_key(&run.number)
         });
+        self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(run_number_by_time(now));
+        self.add_runs_again(unstarted);
+    }
+
+    /// Renumbers all runs of a log that began empty, because those of its predecessor may be on absent agents.
+    pub(crate) fn withdraw_counted_numbers(&mut self, now: Time) {
+        if self.is_service() {
+            return;
+        }
+        let unstarted = self.take_unstarted_runs(Run::is_active);
         self.header.edit().skipped_run_numbers = self.header.skipped_run_numbers.max(run_number_by_time(now));
         self.add_runs_again(unstarted);
     }

@@ -62,6 +62,11 @@ impl Identity {
         self.framework_id.is_none() || self.is_backup
     }
 
+    /// Returns whether the log is known to come from a backup, or to have had a predecessor.
+    pub(crate) fn has_lost_entries(&self) -> bool {
+        self.is_backup || self.inherited_until > 0
+    }
+
     /// Returns whether jobs of lost entries may remain to be applied again.
     pub(crate) fn may_have_unclaimed(&self) -> bool {
         self.claimed_until < self.inherited_until

@@ -186,7 +186,7 @@ async fn rows(
     Ok(rows)
 }
 
-fn listed_run(status: &Status, number: u64) -> Result<&Run> {
+pub(super) fn listed_run(status: &Status, number: u64) -> Result<&Run> {
     let name = &status.summary.name;
     let run = status.runs.iter().find(|run| run.number == number);
     let run =

@@ -5,11 +5,11 @@ use std::process::ExitCode;
 use anyhow::{Context, Result, ensure};
 use mesos_daemon::requests::encode;
 use mesos_jobs::view::InstanceState;
-use mesos_jobs::{Parameters, Rollout, Run, RunState};
+use mesos_jobs::{Parameters, Rollout, RunState};
 use serde_json::json;
 
 use super::client::Client;
-use super::logs::{Following, Instances, Stream, follow};
+use super::logs::{Following, Instances, Stream, follow, listed_run};
 use crate::args::job::{Named, Waited};
 use crate::commands::containers::exec::INTERRUPTED;
 use crate::os::Interrupts;
@@ -46,14 +46,10 @@ pub(super) async fn run(job: &Waited<Named>, given: Vec<(String, String)>) -> Re
     report(&client, job, number, time).await
 }
 
-fn listed(runs: &[Run], number: u64) -> Result<&Run> {
-    runs.iter().find(|run| run.number == number).context("the job no longer lists the run")
-}
-
 /// Returns the time of the run when it has ended.
 async fn print_output(client: &Client, job: &Named, number: u64) -> Result<i64> {
     let status = client.status(&job.name).await?;
-    let time = listed(&status.runs, number)?.time;
+    let time = listed_run(&status, number)?.time;
     let streams: &[Stream] = if job.server.json { &[] } else { &[Stream::Stdout, Stream::Stderr] };
     if status.spec.count > FOLLOWED_MAX && !streams.is_empty() {
         note(&format!("only the output of the first {FOLLOWED_MAX} instances is printed"));
@@ -67,8 +63,8 @@ async fn print_output(client: &Client, job: &Named, number: u64) -> Result<i64> 
 
 async fn report(client: &Client, job: &Named, number: u64, time: i64) -> Result<ExitCode> {
     let name = &job.name;
-    let runs = client.status(name).await?.runs;
-    let run = listed(&runs, number)?;
+    let status = client.status(name).await?;
+    let run = listed_run(&status, number)?;
     ensure!(
         run.time == time,
         "the job log was outdated, and number {number} belongs to another run; find the result of the requested run in \

@@ -86,8 +86,42 @@ fn assert_run_beside(harness: &Harness, earlier: &[String], number: u64, case: &
     );
 }
 
+/// Asserts that the earlier tasks still run beside that of a run which had to give up this number, and that their success
+/// is not reported under it.
+fn assert_renumbered_beside(harness: &mut Harness, earlier: &[String], number: u64, case: &str) {
+    let new_number = harness.status().runs.last().unwrap().number;
+    assert!(new_number > number, "{case}");
+    assert_run_beside(harness, earlier, new_number, case);
+    for task in earlier.iter().filter(|task| task.starts_with("job.")) {
+        harness.end_task(task, TaskState::TaskFinished);
+    }
+    harness.fail_over(1).run(15);
+    let runs = harness.status().runs;
+    let state = runs.iter().find(|run| run.number == number).map(|run| run.state);
+    assert_eq!(state, Some(RunState::Failed), "{case}");
+}
+
 #[test]
-fn run_that_is_requested_before_the_master_responds_keeps_its_number_and_spares_earlier_runs() {
+fn new_server_numbers_its_runs_from_1() {
+    for (is_master_down, is_agent_absent) in [(true, false), (false, true), (true, true)] {
+        let mut harness = Harness::new(&["a1", "b1"]);
+        harness.cluster.fail_over();
+        harness.cluster.is_down = is_master_down;
+        if is_agent_absent {
+            harness.set("b1", Condition::Absent);
+        }
+        harness.restore(Vec::new()).apply("command = 'serve'; kind = 'batch'; manual = true").run(30);
+        assert_eq!(request_run(&mut harness), 1);
+        harness.cluster.is_down = false;
+        harness.run(60);
+        harness.set("b1", Condition::Normal).run(100);
+        assert_run_beside(&harness, &[], 1, &format!("{is_master_down}, {is_agent_absent}"));
+        assert_eq!(request_run(&mut harness), 2);
+    }
+}
+
+#[test]
+fn run_that_is_requested_before_the_master_responds_spares_earlier_runs() {
     const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'";
     for (has_other_job, is_absent) in [(true, false), (true, true), (false, true)] {
         for copy in ["none", "without the job", "with the job"] {
@@ -120,13 +154,18 @@ fn run_that_is_requested_before_the_master_responds_keeps_its_number_and_spares_
             harness.run(60);
             harness.cluster.is_framework_hidden = false;
             harness.set("b1", Condition::Normal).run(100);
-            assert_run_beside(&harness, &earlier, number, &format!("{has_other_job}, {is_absent}, {copy}"));
+            let case = format!("{has_other_job}, {is_absent}, {copy}");
+            if copy == "none" {
+                assert_renumbered_beside(&mut harness, &earlier, number, &case);
+            } else {
+                assert_run_beside(&harness, &earlier, number, &case);
+            }
         }
     }
 }
 
 #[test]
-fn run_that_is_requested_before_a_late_agent_shows_the_framework_keeps_its_number() {
+fn run_that_is_requested_before_a_late_agent_shows_the_framework_spares_its_run() {
     const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true; placement.attributes.zone = 'b'";
     let mut harness = Harness::new(&["a1", "b1"]);
     harness.apply(FILE).run(5);
@@ -140,29 +179,27 @@ fn run_that_is_requested_before_a_late_agent_shows_the_framework_keeps_its_numbe
     harness.run(30);
     harness.cluster.is_framework_hidden = false;
     harness.set("b1", Condition::Normal).run(100);
-    assert_run_beside(&harness, &earlier, number, "");
+    assert_renumbered_beside(&mut harness, &earlier, number, "");
 }
 
 #[test]
 fn requested_run_keeps_its_number_if_the_server_restarts_before_the_master_responds() {
     const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
-    for has_backup in [false, true] {
-        let mut harness = Harness::new(&["a1"]);
-        harness.apply(FILE).run(5);
-        let log = if has_backup { harness.backup() } else { Vec::new() };
-        request_run(&mut harness);
-        harness.run(5);
-        // The second round finds a run whose number came from the time, and which is far ahead of the backup.
-        for downtime in [5000, 30] {
-            let earlier = harness.tasks();
-            harness.cluster.is_down = true;
-            harness.restore(log.clone()).apply(FILE).run(5);
-            harness.fail_over(downtime).run(1);
-            let number = request_run(&mut harness);
-            harness.cluster.is_down = false;
-            harness.run(60);
-            assert_run_beside(&harness, &earlier, number, &format!("{has_backup}, {downtime}"));
-        }
+    let mut harness = Harness::new(&["a1"]);
+    harness.apply(FILE).run(5);
+    let backup = harness.backup();
+    request_run(&mut harness);
+    harness.run(5);
+    // The second round finds a run whose number came from the time, and which is far ahead of the backup.
+    for downtime in [5000, 30] {
+        let earlier = harness.tasks();
+        harness.cluster.is_down = true;
+        harness.restore(backup.clone()).apply(FILE).run(5);
+        harness.fail_over(downtime).run(1);
+        let number = request_run(&mut harness);
+        harness.cluster.is_down = false;
+        harness.run(60);
+        assert_run_beside(&harness, &earlier, number, &downtime.to_string());
     }
 }
 
@@ -250,7 +287,11 @@ fn restart_before_the_comparison_cancels_no_run_from_after_the_restore() {
         harness.cluster.is_down = false;
         harness.run(60);
         harness.apply(&file(2)).run(30);
-        assert_run_beside(&harness, &earlier, number, &format!("{is_lost}"));
+        if is_lost {
+            assert_renumbered_beside(&mut harness, &earlier, number, "lost");
+        } else {
+            assert_run_beside(&harness, &earlier, number, "restored");
+        }
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use mesos_api::v1::{TaskInfo, TaskState};
-use mesos_jobs::{Change, Parameters, RolloutState, RunState};
+use mesos_jobs::{Change, Parameters, RolloutState, Run, RunState};
 use mesos_task_options::labels;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::seq::IndexedRandom;
@@ -50,6 +50,8 @@ struct Scenario {
     file: File,
     /// The day of each run that was requested during the recovery, by the number in the response.
     requested: BTreeMap<u64, String>,
+    /// Whether the server has started with an empty log, and may therefore have to renumber those runs.
+    is_log_lost: bool,
     /// What has happened, for the report of a failure.
     history: Vec<String>,
 }
@@ -61,6 +63,7 @@ impl Scenario {
             random: Xoshiro256PlusPlus::seed_from_u64(seed),
             file: File { version: 1, count: 1, has_secret: seed % 3 == 2 },
             requested: BTreeMap::new(),
+            is_log_lost: false,
             history: Vec::new(),
         }
     }
@@ -139,6 +142,7 @@ impl Scenario {
         }
         self.harness.cluster.is_down = self.random.random_bool(0.4);
         let is_lost = self.random.random_bool(0.4);
+        self.is_log_lost = is_lost;
         self.note(&format!("restore; log lost: {is_lost}; master down: {}", self.harness.cluster.is_down));
         self.harness.restore(if is_lost { Vec::new() } else { backup });
         if is_lost {
@@ -216,7 +220,15 @@ impl Scenario {
         for (number, day) in &self.requested {
             let of_day = work.iter().filter(|(_, done)| done.inputs.iter().any(|input| input.1 == *day));
             let numbers: Vec<_> = of_day.map(|(run, _)| run.0).collect();
-            assert_eq!(numbers, [*number], "the run for day {day} has another number, or has not started");
+            assert_eq!(numbers.len(), 1, "the run for day {day} has not started exactly once");
+            if numbers[0] != *number {
+                assert!(self.is_log_lost, "the run for day {day} has another number");
+                let is_success = |run: &Run| run.number == *number && run.state == RunState::Succeeded;
+                assert!(
+                    !status.runs.iter().any(is_success),
+                    "the result for day {day} is that of another run"
+                );
+            }
         }
         if status.summary.rollout.state == RolloutState::Succeeded {
             let inputs = (status.spec.env["VERSION"].clone(), DEFAULT_DAY.to_owned());
