@@ -126,8 +126,9 @@ impl Job {
                 continue;
             };
             let spec = &self.version_for(*key, instance).spec;
-            // The agent of an evicted task takes no new one.
-            let is_in_the_way = !task.is_evicted || self.must_run_alone(task, spec);
+            // The agent of an evicted task takes no new one. If it is active again, a rollout may need that place.
+            let is_in_the_way =
+                !task.is_evicted || self.must_run_alone(task, spec) || self.header.rollout.state.is_active();
             let is_running = !task.is_stopping() && task.unconfirmed_since.is_none();
             // A repair stops only a task that is known to be broken, and does so without making room.
             let may_stop = is_running && !instance.is_in_repair;

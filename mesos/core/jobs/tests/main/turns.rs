@@ -253,6 +253,18 @@ fn task_that_cannot_move_stays_once_its_agent_is_reactivated() {
 }
 
 #[test]
+fn update_on_full_agents_replaces_a_task_whose_migration_was_abandoned() {
+    let file = |command: &str| format!("count = 2; placement.max_per_agent = 1; command = '{command}'");
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&file("old")).run(30);
+    harness.set("a", Condition::Deactivated).change(Change::Migrate { agents: vec!["a".to_owned()] }).run(20);
+    harness.set("a", Condition::Normal).run(40);
+    assert_eq!(harness.launches().len(), 2);
+    harness.apply(&file("new")).run(120);
+    assert_eq!((harness.commands().as_str(), harness.state()), ("new new", JobState::Running));
+}
+
+#[test]
 fn rollback_to_a_version_without_stop_first_never_runs_twice() {
     for command in ["new", "hang"] {
         let mut harness = started("health.command = 'a'; command = 'old'");
