@@ -133,6 +133,11 @@ impl Scheduler {
         }
         let last_exit = exit.map(|exit| exit.message.clone()).unwrap_or_default();
         let own = match (instance.outcome, instance.wait) {
+            (Some(Outcome::Succeeded), _) if job.header.withdrawn_run_numbers.contains(&key.run) => {
+                let problem =
+                    "its task has finished, but a later request has also received this run's number";
+                base.with(InstanceState::Failed, Reason::Problem(problem.to_owned()))
+            }
             (Some(Outcome::Succeeded), _) => base.with(InstanceState::Succeeded, Reason::None),
             (Some(Outcome::Failed), _) if exit.is_none() => {
                 base.with(InstanceState::Failed, Reason::Problem(UNKNOWN_RESULT.to_owned()))
