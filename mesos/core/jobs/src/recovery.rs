@@ -9,6 +9,7 @@
 //! numbers that lost entries could have used, so that it reuses no ID and recognizes such a task later. If the log is
 //! known to be behind, it also waits for them: see `awaited`.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use mesos_api::v1::master::response::get_frameworks::Framework;
@@ -367,11 +368,20 @@ impl Scheduler {
     /// Hands the inherited tasks to the jobs that exist.
     pub(crate) fn claim_tasks(&mut self, now: Time) {
         let names: Vec<_> = self.unclaimed.keys().filter(|name| self.may_claim(name)).cloned().collect();
-        let claimed: Vec<_> = names.iter().filter_map(|name| self.unclaimed.remove_entry(name)).collect();
         let hold = self.hold();
         let expects_late_tasks = self.expects_late_tasks();
-        for (name, tasks) in claimed {
+        for name in names {
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };
+            let mut tasks = self.unclaimed.remove(&name).unwrap_or_default();
+            // A task that cannot be adopted may finish its work.
+            let left: BTreeMap<_, _> =
+                tasks.extract_if(.., |_, found| job.has_reused_number_of(found)).collect();
+            if !left.is_empty() {
+                self.unclaimed.insert(name.clone(), left);
+            }
+            if tasks.is_empty() {
+                continue;
+            }
             self.step.now = now;
             self.step.is_holding = hold.applies_to(job);
             if expects_late_tasks {

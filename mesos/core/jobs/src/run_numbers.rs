@@ -2,6 +2,8 @@
 
 use stout::Time;
 
+use crate::adoption::Found;
+use crate::header::Goal;
 use crate::job::Job;
 use crate::run::{Run, RunState};
 
@@ -13,12 +15,22 @@ fn run_number_by_time(now: Time) -> u64 {
 }
 
 impl Job {
+    /// Returns whether a run from after the loss has started under the number of a live task's run. That happens only
+    /// if nothing showed that the task's agent was absent.
+    pub(crate) fn has_reused_number_of(&self, found: &Found) -> bool {
+        let Some(run) = self.header.run(found.key.run) else { return false };
+        let is_other = run.number > self.header.last_copied_run && !found.belongs_to(run);
+        self.header.goal == Goal::Run && found.is_live() && is_other && self.has_started(run)
+    }
+
+    fn has_started(&self, run: &Run) -> bool {
+        let mut instances = self.instances.range(run.keys());
+        instances.any(|(_, instance)| !instance.tasks.is_empty() || instance.last_exit.is_some())
+    }
+
     /// Removes the selected runs that have launched nothing, so that they can get other numbers.
     pub(crate) fn take_unstarted_runs(&mut self, is_selected: impl Fn(&Run) -> bool) -> Vec<Run> {
-        let is_unstarted = |run: &&Run| {
-            let mut instances = self.instances.range(run.keys());
-            instances.all(|(_, instance)| instance.tasks.is_empty() && instance.last_exit.is_none())
-        };
+        let is_unstarted = |run: &&Run| !self.has_started(run);
         let taken: Vec<Run> =
             self.header.runs.iter().filter(is_unstarted).copied().filter(is_selected).collect();
         self.header.edit().runs.retain(|run| !taken.contains(run));

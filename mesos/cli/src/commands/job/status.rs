@@ -24,7 +24,7 @@ pub(super) async fn list(args: &Server) -> Result<Vec<u8>> {
     let jobs: Vec<Summary> = client.get("jobs").await?;
     // An older server does not have this route.
     if let Ok(server) = client.get("server").await {
-        warn_about(&server);
+        warn_about(&server, &jobs);
     }
     if args.json {
         return Ok(format!("{}\n", json!(jobs)).into());
@@ -53,7 +53,7 @@ pub(super) async fn stop_waiting(args: &Server) -> Result<()> {
     })
 }
 
-fn warn_about(server: &ServerStatus) {
+fn warn_about(server: &ServerStatus, listed: &[Summary]) {
     if let Some(cause) = &server.disconnected {
         note(&plain(&format!("warning: the job server is not connected to the master: {cause}")));
     }
@@ -61,10 +61,16 @@ fn warn_about(server: &ServerStatus) {
         note(&plain(&format!("warning: {wait}")));
     }
     for (job, tasks) in &server.unclaimed {
-        note(&plain(&format!(
-            "warning: job {job} is not in the server's log, but it has running tasks ({tasks}); apply its file to \
-             adopt them"
-        )));
+        let warning = if listed.iter().any(|summary| summary.name == *job) {
+            format!(
+                "job {job} has running tasks of a lost log that it has not adopted ({tasks}); see 'mesos tasks'"
+            )
+        } else {
+            format!(
+                "job {job} is not in the server's log, but it has running tasks ({tasks}); apply its file to adopt them"
+            )
+        };
+        note(&plain(&format!("warning: {warning}")));
     }
 }
 

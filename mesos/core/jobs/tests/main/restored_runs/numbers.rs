@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::JobState;
+use mesos_jobs::view::{InstanceState, JobState};
 use mesos_jobs::{Change, RolloutState, RunState};
 
 use super::run_states;
@@ -99,6 +99,9 @@ fn assert_renumbered_beside(harness: &mut Harness, earlier: &[String], number: u
     let runs = harness.status().runs;
     let state = runs.iter().find(|run| run.number == number).map(|run| run.state);
     assert_eq!(state, Some(RunState::Failed), "{case}");
+    let rows = harness.status().instances;
+    let states: Vec<_> = rows.iter().filter(|row| row.run == number).map(|row| row.state).collect();
+    assert!(states.iter().all(|state| *state == InstanceState::Failed), "{case}: {states:?}");
 }
 
 #[test]
@@ -412,4 +415,25 @@ fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first(
     harness.run(30);
     harness.set("b1", Condition::Normal).run(100);
     assert_run_beside(&harness, &earlier, number, "");
+}
+
+#[test]
+fn task_of_an_unknown_agent_whose_run_number_was_reused_runs_until_the_job_is_stopped() {
+    const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").apply(FILE).run(15);
+    request_run(harness.set("a1", Condition::Deactivated));
+    harness.run(15);
+    let earlier = harness.tasks();
+    harness.cluster.fail_over();
+    harness.set("a1", Condition::Normal).set("b1", Condition::Unknown).restore(Vec::new()).run(30);
+    assert_eq!(request_run(harness.apply(FILE)), 1);
+    harness.run(15);
+    harness.set("b1", Condition::Normal).run(100);
+    harness.fail_over(1).run(100);
+    assert_run_beside(&harness, &earlier, 1, "");
+    assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["job"], 1);
+
+    harness.change(Change::Stop { purge: true }).run(30);
+    assert!(harness.tasks().iter().all(|task| task.starts_with("other.")), "{:?}", harness.tasks());
 }

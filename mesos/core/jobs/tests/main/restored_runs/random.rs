@@ -48,6 +48,8 @@ struct Scenario {
     harness: Harness,
     random: Xoshiro256PlusPlus,
     file: File,
+    /// How a new master sees the agents that have not registered.
+    absence: Condition,
     /// The day of each run that was requested during the recovery, by the number in the response.
     requested: BTreeMap<u64, String>,
     /// Whether the server has started with an empty log, and may therefore have to renumber those runs.
@@ -61,7 +63,8 @@ impl Scenario {
         Self {
             harness: Harness::new(&["a1", AGENTS[0], AGENTS[1]]),
             random: Xoshiro256PlusPlus::seed_from_u64(seed),
-            file: File { version: 1, count: 1, has_secret: seed % 3 == 2 },
+            file: File { version: 1, count: 1, has_secret: matches!(seed % 10, 4 | 7 | 8) },
+            absence: if matches!(seed % 10, 4 | 5) { Condition::Unknown } else { Condition::Absent },
             requested: BTreeMap::new(),
             is_log_lost: false,
             history: Vec::new(),
@@ -137,7 +140,7 @@ impl Scenario {
             self.note("the master fails over");
             self.harness.cluster.fail_over();
             for _ in 0..self.random.random_range(0..3) {
-                self.set_any_agent(Condition::Absent);
+                self.set_any_agent(self.absence);
             }
         }
         self.harness.cluster.is_down = self.random.random_bool(0.4);
