@@ -204,7 +204,12 @@ impl Job {
             run.state = RunState::Succeeded;
             self.header.edit().last_success = Some(step.now.as_secs());
         }
-        self.header.edit().last_result = Some(*run);
+        // The late result of other work must not hide that of a newer run.
+        let is_outdated =
+            unknown.is_some() && self.header.last_result.is_some_and(|last| last.time > run.time);
+        if !is_outdated {
+            self.header.edit().last_result = Some(*run);
+        }
         step.log(format!("run {} of job '{}': {:?}", run.number, self.spec().name, run.state));
     }
 
