@@ -88,6 +88,9 @@ pub(crate) struct Header {
     /// so the run that now has it must not succeed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) withdrawn_run_numbers: BTreeSet<u64>,
+    /// The numbers under which both this log and a lost entry have started a run. The lost one is never adopted.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) reused_run_numbers: BTreeSet<u64>,
 }
 
 /// What only lost entries have recorded about a run. The variants are part of the stored format.

@@ -15,12 +15,24 @@ fn run_number_by_time(now: Time) -> u64 {
 }
 
 impl Job {
-    /// Returns whether a run from after the loss has started under the number of a live task's run. That happens only
-    /// if nothing showed that the task's agent was absent.
+    /// Returns whether another run has started under the number of a live task's run. That happens only if nothing
+    /// showed that the task's agent was absent.
     pub(crate) fn has_reused_number_of(&self, found: &Found) -> bool {
-        let Some(run) = self.header.run(found.key.run) else { return false };
-        let is_other = run.number > self.header.last_copied_run && !found.belongs_to(run);
-        self.header.goal == Goal::Run && found.is_live() && is_other && self.has_started(run)
+        if self.header.goal != Goal::Run || !found.is_live() {
+            return false;
+        }
+        let Some(run) = self.header.run(found.key.run) else {
+            return self.header.reused_run_numbers.contains(&found.key.run);
+        };
+        // A run of a backup gives way to a later one with its number, because the job was purged in between.
+        let is_superseded = run.number <= self.header.last_copied_run && found.run_time > Some(run.time);
+        !found.belongs_to(run) && !is_superseded && self.has_started(run)
+    }
+
+    /// Returns whether this is news.
+    pub(crate) fn record_reused_number(&mut self, number: u64) -> bool {
+        !self.header.reused_run_numbers.contains(&number)
+            && self.header.edit().reused_run_numbers.insert(number)
     }
 
     fn has_started(&self, run: &Run) -> bool {

@@ -434,6 +434,39 @@ fn task_of_an_unknown_agent_whose_run_number_was_reused_runs_until_the_job_is_st
     assert_run_beside(&harness, &earlier, 1, "");
     assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["job"], 1);
 
+    // Neither a restore nor the end of the new run's listing changes that.
+    let backup = harness.backup();
+    harness.restore(backup).run(30);
+    assert_run_beside(&harness, &earlier, 1, "restored");
+    for _ in 0..25 {
+        let new = harness.tasks().into_iter().find(|task| !earlier.contains(task)).unwrap();
+        request_run(harness.end_task(&new, TaskState::TaskFailed));
+        harness.run(8);
+    }
+    harness.fail_over(1).run(30);
+    assert!(harness.status().runs.iter().all(|run| run.number > 1));
+    assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["job"], 1);
+
     harness.change(Change::Stop { purge: true }).run(30);
     assert!(harness.tasks().iter().all(|task| task.starts_with("other.")), "{:?}", harness.tasks());
+}
+
+#[test]
+fn late_success_of_another_version_does_not_hide_the_failure_of_a_newer_run() {
+    let file =
+        |version: u32| format!("command = 'serve'; kind = 'batch'; manual = true; env.VERSION = '{version}'");
+    let mut harness = Harness::new(&["a1"]);
+    request_run(harness.apply(&file(1)));
+    harness.run(15);
+    let earlier = harness.tasks();
+    harness.restore(Vec::new()).apply(&file(2)).run(30);
+    let number = request_run(&mut harness);
+    harness.run(15);
+    let new = harness.tasks().into_iter().find(|task| !earlier.contains(task)).unwrap();
+    harness.end_task(&new, TaskState::TaskFailed).run(5);
+    harness.end_task(&earlier[0], TaskState::TaskFinished).run(5);
+    assert_eq!(
+        harness.summary().last_result.map(|run| (run.number, run.state)),
+        Some((number, RunState::Failed))
+    );
 }
