@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::canaries::Canaries;
 use crate::digests::Digests;
 use crate::instance::Key;
+use crate::reused_numbers::NumbersAfterLoss;
 use crate::rollout::{Rollout, RolloutState};
 use crate::run::{Parameters, Run};
 use crate::service::Evidence;
@@ -88,9 +89,9 @@ pub(crate) struct Header {
     /// so the run that now has it must not succeed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) withdrawn_run_numbers: BTreeSet<u64>,
-    /// The numbers under which both this log and a lost entry have started a run. The lost one is never adopted.
+    /// The run numbers that late tasks of lost entries cannot get back, oldest first.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) reused_run_numbers: BTreeSet<u64>,
+    pub(crate) numbers_after_loss: Vec<NumbersAfterLoss>,
 }
 
 /// What only lost entries have recorded about a run. The variants are part of the stored format.

@@ -19,7 +19,7 @@
 //! | `room`, `precedence` | which instance gets the free resources |
 //! | `launch`, `digests` | what a task runs |
 //! | `discovery`, `files`, `peers`, `edits` | who learns of a changed endpoint or template |
-//! | `recovery`, `adoption`, `inherited_runs`, `run_numbers`, `rivals`, `duplicate_volumes` | what happens to tasks, runs and volumes that the log does not know |
+//! | `recovery`, `adoption`, `inherited_runs`, `run_numbers`, `reused_numbers`, `rivals`, `duplicate_volumes` | what happens to tasks, runs and volumes that the log does not know |
 //! | `awaited`, `late_agents` | what waits for absent agents after a restore, and what changes when they return |
 //! | `purged`, `downgrade` | what the log keeps of removed jobs and earlier versions |
 //!
@@ -83,6 +83,7 @@ mod quota;
 mod reconciliation;
 mod recovery;
 mod returning;
+mod reused_numbers;
 mod rivals;
 mod rollout;
 mod room;

@@ -48,6 +48,8 @@ pub(crate) struct Placement<'a> {
     pub(crate) returning_tasks: &'a ReturningTasks,
     /// The serial number of the latest task.
     pub(crate) launches: &'a mut u64,
+    /// The highest serial number that lost entries may have used.
+    pub(crate) inherited_until: u64,
     pub(crate) principal: Option<&'a str>,
     pub(crate) framework_id: Option<&'a str>,
     /// What the instances of each role have given up, and are about to need again.
@@ -175,6 +177,7 @@ impl Job {
                 .and_then(|target| search.claim(placement.offers, &request, &target, urgency, &mut shortage));
             if let Some((position, claim)) = claimed {
                 *placement.launches += 1;
+                self.record_run_number(key.run, placement.inherited_until);
                 if !placement.inventory.quotas.is_empty() {
                     Charge::add(placement.charges, spec, step.now);
                 }

@@ -376,14 +376,6 @@ impl Scheduler {
             // A task that cannot be adopted may finish its work.
             let left: BTreeMap<_, _> =
                 tasks.extract_if(.., |_, found| job.has_reused_number_of(found)).collect();
-            for number in left.values().map(|found| found.key.run) {
-                if job.record_reused_number(number) {
-                    self.step.warn(format!(
-                        "job '{name}' has reused the number of run {number}, whose tasks stay unmanaged"
-                    ));
-                    self.agenda.wake(&name, now);
-                }
-            }
             if !left.is_empty() {
                 self.unclaimed.insert(name.clone(), left);
             }

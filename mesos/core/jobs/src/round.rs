@@ -117,6 +117,7 @@ impl Scheduler {
             outages: &self.launch_outages,
             returning_tasks: &self.returning_tasks,
             launches: &mut self.state.identity.launches,
+            inherited_until: self.state.identity.inherited_until,
             principal: self.framework.principal.as_deref(),
             framework_id: self.state.identity.framework_id.as_deref(),
             awaited,

@@ -2,8 +2,6 @@
 
 use stout::Time;
 
-use crate::adoption::Found;
-use crate::header::Goal;
 use crate::job::Job;
 use crate::run::{Run, RunState};
 
@@ -15,34 +13,12 @@ fn run_number_by_time(now: Time) -> u64 {
 }
 
 impl Job {
-    /// Returns whether another run has started under the number of a live task's run. That happens only if nothing
-    /// showed that the task's agent was absent.
-    pub(crate) fn has_reused_number_of(&self, found: &Found) -> bool {
-        if self.header.goal != Goal::Run || !found.is_live() {
-            return false;
-        }
-        let Some(run) = self.header.run(found.key.run) else {
-            return self.header.reused_run_numbers.contains(&found.key.run);
-        };
-        // A run of a backup gives way to a later one with its number, because the job was purged in between.
-        let is_superseded = run.number <= self.header.last_copied_run && found.run_time > Some(run.time);
-        !found.belongs_to(run) && !is_superseded && self.has_started(run)
-    }
-
-    /// Returns whether this is news.
-    pub(crate) fn record_reused_number(&mut self, number: u64) -> bool {
-        !self.header.reused_run_numbers.contains(&number)
-            && self.header.edit().reused_run_numbers.insert(number)
-    }
-
-    fn has_started(&self, run: &Run) -> bool {
-        let mut instances = self.instances.range(run.keys());
-        instances.any(|(_, instance)| !instance.tasks.is_empty() || instance.last_exit.is_some())
-    }
-
     /// Removes the selected runs that have launched nothing, so that they can get other numbers.
     pub(crate) fn take_unstarted_runs(&mut self, is_selected: impl Fn(&Run) -> bool) -> Vec<Run> {
-        let is_unstarted = |run: &&Run| !self.has_started(run);
+        let is_unstarted = |run: &&Run| {
+            let mut instances = self.instances.range(run.keys());
+            instances.all(|(_, instance)| instance.tasks.is_empty() && instance.last_exit.is_none())
+        };
         let taken: Vec<Run> =
             self.header.runs.iter().filter(is_unstarted).copied().filter(is_selected).collect();
         self.header.edit().runs.retain(|run| !taken.contains(run));

@@ -2,6 +2,7 @@
 
 mod numbers;
 mod random;
+mod reused_numbers;
 
 use std::collections::BTreeMap;
 

@@ -71,13 +71,13 @@ fn run_of_a_file_applied_after_a_lost_log_decides_the_result_and_spares_earlier_
     assert_eq!(harness.state(), JobState::Failed);
 }
 
-fn request_run(harness: &mut Harness) -> u64 {
+pub(super) fn request_run(harness: &mut Harness) -> u64 {
     let (request, now) = (Change::Run { parameters: BTreeMap::new() }, harness.now());
     harness.wake().scheduler.change("job", request, &|_| true, now).unwrap().run.unwrap()
 }
 
 /// Asserts that the earlier tasks still run, and that one more does, which belongs to the run with this number.
-fn assert_run_beside(harness: &Harness, earlier: &[String], number: u64, case: &str) {
+pub(super) fn assert_run_beside(harness: &Harness, earlier: &[String], number: u64, case: &str) {
     let (kept, new): (Vec<_>, Vec<_>) = harness.tasks().into_iter().partition(|task| earlier.contains(task));
     assert_eq!(kept, earlier, "{case}");
     assert!(
@@ -415,40 +415,6 @@ fn second_restore_of_a_backup_does_not_take_the_number_of_a_run_after_the_first(
     harness.run(30);
     harness.set("b1", Condition::Normal).run(100);
     assert_run_beside(&harness, &earlier, number, "");
-}
-
-#[test]
-fn task_of_an_unknown_agent_whose_run_number_was_reused_runs_until_the_job_is_stopped() {
-    const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
-    let mut harness = Harness::new(&["a1", "b1"]);
-    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").apply(FILE).run(15);
-    request_run(harness.set("a1", Condition::Deactivated));
-    harness.run(15);
-    let earlier = harness.tasks();
-    harness.cluster.fail_over();
-    harness.set("a1", Condition::Normal).set("b1", Condition::Unknown).restore(Vec::new()).run(30);
-    assert_eq!(request_run(harness.apply(FILE)), 1);
-    harness.run(15);
-    harness.set("b1", Condition::Normal).run(100);
-    harness.fail_over(1).run(100);
-    assert_run_beside(&harness, &earlier, 1, "");
-    assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["job"], 1);
-
-    // Neither a restore nor the end of the new run's listing changes that.
-    let backup = harness.backup();
-    harness.restore(backup).run(30);
-    assert_run_beside(&harness, &earlier, 1, "restored");
-    for _ in 0..25 {
-        let new = harness.tasks().into_iter().find(|task| !earlier.contains(task)).unwrap();
-        request_run(harness.end_task(&new, TaskState::TaskFailed));
-        harness.run(8);
-    }
-    harness.fail_over(1).run(30);
-    assert!(harness.status().runs.iter().all(|run| run.number > 1));
-    assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["job"], 1);
-
-    harness.change(Change::Stop { purge: true }).run(30);
-    assert!(harness.tasks().iter().all(|task| task.starts_with("other.")), "{:?}", harness.tasks());
 }
 
 #[test]

@@ -1,0 +1,96 @@
+//! Late tasks whose run number a newer run has taken.
+
+use mesos_api::v1::TaskState;
+use mesos_jobs::Change;
+use mesos_jobs::view::JobState;
+
+use super::numbers::{assert_run_beside, request_run};
+use crate::harness::{Condition, Harness};
+
+const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
+
+/// Returns a cluster whose run 1 is on `b1`, while new tasks go to `a1`.
+fn run_on_b1() -> Harness {
+    let mut harness = Harness::new(&["a1", "b1"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").apply(FILE).run(15);
+    request_run(harness.set("a1", Condition::Deactivated));
+    harness.run(15);
+    harness.set("a1", Condition::Normal);
+    harness
+}
+
+/// Returns a cluster that has lost both logs and has started another run 1, and its earlier tasks. `b1` is unknown.
+fn second_run_1() -> (Harness, Vec<String>) {
+    let mut harness = run_on_b1();
+    let earlier = harness.tasks();
+    harness.cluster.fail_over();
+    harness.set("b1", Condition::Unknown).restore(Vec::new()).run(30);
+    assert_eq!(request_run(harness.apply(FILE)), 1);
+    harness.run(15);
+    (harness, earlier)
+}
+
+/// Fails so many runs that run 1 is no longer listed, and returns the number of the active one.
+fn unlist_run_1(harness: &mut Harness, earlier: &[String]) -> u64 {
+    let mut number = 1;
+    while harness.status().runs.iter().any(|run| run.number == 1) {
+        let new = harness.tasks().into_iter().find(|task| !earlier.contains(task)).unwrap();
+        number = request_run(harness.end_task(&new, TaskState::TaskFailed));
+        harness.run(8);
+    }
+    number
+}
+
+fn unclaimed_tasks(harness: &Harness) -> usize {
+    harness.scheduler.server_status(&|_| true).unclaimed.get("job").copied().unwrap_or(0)
+}
+
+#[test]
+fn late_task_runs_unadopted_until_the_job_is_stopped() {
+    for returns_first in [true, false] {
+        let (mut harness, earlier) = second_run_1();
+        if returns_first {
+            harness.set("b1", Condition::Normal).run(100);
+            let backup = harness.backup();
+            harness.restore(backup).run(30);
+            assert_run_beside(&harness, &earlier, 1, "restored");
+        }
+        let number = unlist_run_1(&mut harness, &earlier);
+        harness.set("b1", Condition::Normal).run(100);
+        harness.fail_over(1).run(30);
+        assert_run_beside(&harness, &earlier, number, &returns_first.to_string());
+        assert_eq!(unclaimed_tasks(&harness), 1, "{returns_first}");
+
+        harness.change(Change::Stop { purge: true }).run(30);
+        assert!(harness.tasks().iter().all(|task| task.starts_with("other.")), "{:?}", harness.tasks());
+    }
+}
+
+#[test]
+fn run_after_a_later_purge_is_adopted_although_its_number_was_reused() {
+    let (mut harness, earlier) = second_run_1();
+    harness.set("b1", Condition::Normal).run(100);
+    unlist_run_1(&mut harness, &earlier);
+    let backup = harness.backup();
+    harness.change(Change::Stop { purge: true }).run(30);
+    assert_eq!(request_run(harness.apply(FILE)), 1);
+    harness.run(15);
+    let tasks = harness.tasks();
+    harness.restore(backup).run(30);
+    assert_eq!((harness.tasks(), unclaimed_tasks(&harness), harness.state()), (tasks, 0, JobState::Running));
+}
+
+#[test]
+fn task_of_a_job_that_was_purged_before_the_backup_is_killed() {
+    let mut harness = run_on_b1();
+    let purged = harness.tasks().into_iter().find(|task| task.starts_with("job.")).unwrap();
+    harness.set("b1", Condition::Unreachable).run(5);
+    harness.change(Change::Stop { purge: true }).run(30);
+    assert_eq!(request_run(harness.apply(FILE)), 1);
+    harness.run(15);
+    let backup = harness.backup();
+    harness.restore(backup).run(30);
+    assert!(harness.tasks().contains(&purged));
+    harness.set("b1", Condition::Normal).run(100);
+    assert!(!harness.tasks().contains(&purged));
+}
