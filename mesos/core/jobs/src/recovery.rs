@@ -373,6 +373,9 @@ impl Scheduler {
         for name in names {
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };
             let mut tasks = self.unclaimed.remove(&name).unwrap_or_default();
+            if job.record_shared_numbers(&tasks) {
+                self.agenda.wake(&name, now);
+            }
             // A task that cannot be adopted may finish its work.
             let left: BTreeMap<_, _> =
                 tasks.extract_if(.., |_, found| job.has_reused_number_of(found)).collect();

@@ -1,8 +1,9 @@
-//! Recognizes a late task whose run number a newer run has taken.
+//! Recognizes a late task whose run number another run has taken.
 //!
 //! If the registry is lost together with the log, nothing shows that an agent is absent, so the numbers of its runs are
 //! not skipped. Such a task cannot be adopted. It stays unclaimed, and may finish its work.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
@@ -17,7 +18,7 @@ const RANGES_MAX: usize = 16;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct NumbersAfterLoss {
     numbers: RangeInclusive<u64>,
-    /// Tasks with serial numbers up to this one are older than these runs.
+    /// The highest serial number of a task from another run with one of these numbers.
     inherited_until: u64,
 }
 
@@ -38,15 +39,41 @@ impl Job {
         let ranges = &mut self.header.edit().numbers_after_loss;
         if let Some(range) = ranges.iter_mut().find(is_continued) {
             range.numbers = *range.numbers.start()..=number;
-            return;
+        } else {
+            self.add_range(number, inherited_until);
         }
+    }
+
+    fn add_range(&mut self, number: u64, inherited_until: u64) {
+        let ranges = &mut self.header.edit().numbers_after_loss;
         if ranges.len() >= RANGES_MAX {
             ranges.remove(0);
         }
         ranges.push(NumbersAfterLoss { numbers: number..=number, inherited_until });
     }
 
-    /// Returns whether a task is live and wanted, but a newer run has had its number.
+    /// Records the numbers that two runs of lost entries share, and returns whether it has found a new one. An adopted
+    /// run keeps its number. Otherwise the later run gets it.
+    pub(crate) fn record_shared_numbers(&mut self, tasks: &BTreeMap<u64, Found>) -> bool {
+        let mut latest_times = BTreeMap::new();
+        let mut has_found = false;
+        for found in tasks.values().rev().filter(|found| found.is_live() && found.key.run > 0) {
+            let number = found.key.run;
+            let latest_time = *latest_times.entry(number).or_insert(found.run_time);
+            let is_taken = match self.header.run(number) {
+                Some(run) if found.belongs_to(run) => false,
+                Some(run) if self.has_started(run) => number > self.header.last_copied_run,
+                _ => found.run_time != latest_time,
+            };
+            if is_taken && self.header.goal == Goal::Run && !self.has_reused_number_of(found) {
+                self.add_range(number, found.serial);
+                has_found = true;
+            }
+        }
+        has_found
+    }
+
+    /// Returns whether a task is live and wanted, but another run has had its number.
     pub(crate) fn has_reused_number_of(&self, found: &Found) -> bool {
         let header = &self.header;
         let is_newer = |range: &NumbersAfterLoss| {

@@ -94,3 +94,35 @@ fn task_of_a_job_that_was_purged_before_the_backup_is_killed() {
     harness.set("b1", Condition::Normal).run(100);
     assert!(!harness.tasks().contains(&purged));
 }
+
+#[test]
+fn second_loss_of_the_log_kills_neither_run_with_the_same_number() {
+    for late_agent in [None, Some("b1"), Some("a2")] {
+        let mut harness = Harness::new(&["a1", "a2", "b1"]);
+        harness.set("a2", Condition::Deactivated);
+        harness
+            .apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'")
+            .apply(FILE)
+            .run(15);
+        request_run(harness.set("a1", Condition::Deactivated));
+        harness.run(15);
+        harness.cluster.fail_over();
+        harness.set("a2", Condition::Normal).set("b1", Condition::Unknown).restore(Vec::new()).run(30);
+        assert_eq!(request_run(harness.apply(FILE)), 1);
+        harness.run(15);
+        harness.set("b1", Condition::Normal).run(100);
+        let tasks = harness.tasks();
+        assert_eq!(tasks.len(), 3);
+
+        harness.cluster.fail_over();
+        if let Some(agent) = late_agent {
+            harness.set(agent, Condition::Absent);
+        }
+        harness.restore(Vec::new()).run(30);
+        harness.apply(FILE).run(30);
+        harness.set("a2", Condition::Normal).set("b1", Condition::Normal).run(100);
+        let backup = harness.backup();
+        harness.restore(backup).run(100);
+        assert_eq!((harness.tasks(), unclaimed_tasks(&harness)), (tasks, 1), "{late_agent:?}");
+    }
+}
