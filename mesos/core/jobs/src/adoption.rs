@@ -137,7 +137,13 @@ impl Job {
     }
 
     /// Takes over tasks, which must be in the order of their launch.
-    pub(crate) fn adopt(&mut self, tasks: Vec<Found>, inventory: &Inventory, step: &mut Step) {
+    pub(crate) fn adopt(
+        &mut self,
+        tasks: Vec<Found>,
+        inherited_until: u64,
+        inventory: &Inventory,
+        step: &mut Step,
+    ) {
         self.due = step.now;
         self.resume_if_started_since(&tasks, step);
         let mut revisions = BTreeMap::new();
@@ -150,7 +156,7 @@ impl Job {
             for found in &tasks {
                 self.reopen_run(found, step);
             }
-            self.adopt_runs(&tasks, step);
+            self.adopt_runs(&tasks, inherited_until, step);
         }
         let mut latest_hosts = BTreeMap::new();
         for found in tasks.iter().filter(|found| found.local_volumes(inventory).is_some()) {
@@ -171,8 +177,8 @@ impl Job {
             let is_left_behind = !found.task.volumes.is_empty()
                 && latest_hosts.get(&found.key.index).is_some_and(|host| *host != found.task.hostname);
             if !keeps_data || is_left_behind || !self.has_place_for(&found) {
-                // The comparison at the end of a wait finds the task again.
-                if found.is_live() && !step.is_holding {
+                // A later comparison finds a spared task again.
+                if found.is_live() && !step.is_holding && !self.has_reused_number_of(&found) {
                     step.kill(found.task.id.as_str().into(), Some(found.task.agent.as_str().into()));
                 }
                 continue;

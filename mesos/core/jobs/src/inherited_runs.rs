@@ -18,7 +18,7 @@ pub(crate) const UNKNOWN_RESULT: &str = "the result is unknown, because the log 
 
 impl Job {
     /// Adds the runs that still have tasks, and keeps the times and numbers of all others from being used again.
-    pub(crate) fn adopt_runs(&mut self, tasks: &[Found], step: &mut Step) {
+    pub(crate) fn adopt_runs(&mut self, tasks: &[Found], inherited_until: u64, step: &mut Step) {
         self.forget_runs_of_purged_job(tasks, step);
         let latest_number = tasks.iter().map(|found| found.key.run).max().unwrap_or(0);
         let latest_time = tasks.iter().filter_map(|found| found.run_time).max().unwrap_or(0);
@@ -43,6 +43,13 @@ impl Job {
             if self.header.run(found.key.run).is_some() || self.header.goal != Goal::Run {
                 continue;
             }
+            let is_of_later_run = |other: &Found| {
+                other.is_live() && other.key.run == found.key.run && other.run_time > found.run_time
+            };
+            if tasks.iter().any(is_of_later_run) {
+                continue;
+            }
+            self.take_run_number(found.key.run, inherited_until);
             let unstarted_before = unstarted.len();
             if self.knows_inputs_of(found) && self.spec().kind == Kind::Batch {
                 // The file was applied again, and its run is already under way.

@@ -373,9 +373,6 @@ impl Scheduler {
         for name in names {
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };
             let mut tasks = self.unclaimed.remove(&name).unwrap_or_default();
-            if job.record_shared_numbers(&tasks) {
-                self.agenda.wake(&name, now);
-            }
             // A task that cannot be adopted may finish its work.
             let left: BTreeMap<_, _> =
                 tasks.extract_if(.., |_, found| job.has_reused_number_of(found)).collect();
@@ -391,7 +388,8 @@ impl Scheduler {
                 let latest = tasks.values().map(|found| found.key.run).max().unwrap_or(0);
                 job.skip_runs_of_absent_agents(latest, now);
             }
-            job.adopt(tasks.into_values().collect(), &self.inventory, &mut self.step);
+            let inherited_until = self.state.identity.inherited_until;
+            job.adopt(tasks.into_values().collect(), inherited_until, &self.inventory, &mut self.step);
             self.agenda.wake(&name, now);
             self.must_publish_all = true;
             self.reconciliation.restart(now);

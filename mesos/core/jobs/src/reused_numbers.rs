@@ -3,7 +3,6 @@
 //! If the registry is lost together with the log, nothing shows that an agent is absent, so the numbers of its runs are
 //! not skipped. Such a task cannot be adopted. It stays unclaimed, and may finish its work.
 
-use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
@@ -12,9 +11,9 @@ use crate::adoption::Found;
 use crate::header::Goal;
 use crate::job::Job;
 
-const RANGES_MAX: usize = 16;
+const RANGES_MAX: usize = 64;
 
-/// The numbers of runs that have started since entries were lost.
+/// The numbers of runs that have started or been adopted since entries were lost.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct NumbersAfterLoss {
     numbers: RangeInclusive<u64>,
@@ -40,37 +39,17 @@ impl Job {
         if let Some(range) = ranges.iter_mut().find(is_continued) {
             range.numbers = *range.numbers.start()..=number;
         } else {
-            self.add_range(number, inherited_until);
+            self.take_run_number(number, inherited_until);
         }
     }
 
-    fn add_range(&mut self, number: u64, inherited_until: u64) {
+    /// Keeps a number from all other runs that have been lost so far.
+    pub(crate) fn take_run_number(&mut self, number: u64, inherited_until: u64) {
         let ranges = &mut self.header.edit().numbers_after_loss;
         if ranges.len() >= RANGES_MAX {
             ranges.remove(0);
         }
         ranges.push(NumbersAfterLoss { numbers: number..=number, inherited_until });
-    }
-
-    /// Records the numbers that two runs of lost entries share, and returns whether it has found a new one. An adopted
-    /// run keeps its number. Otherwise the later run gets it.
-    pub(crate) fn record_shared_numbers(&mut self, tasks: &BTreeMap<u64, Found>) -> bool {
-        let mut latest_times = BTreeMap::new();
-        let mut has_found = false;
-        for found in tasks.values().rev().filter(|found| found.is_live() && found.key.run > 0) {
-            let number = found.key.run;
-            let latest_time = *latest_times.entry(number).or_insert(found.run_time);
-            let is_taken = match self.header.run(number) {
-                Some(run) if found.belongs_to(run) => false,
-                Some(run) if self.has_started(run) => number > self.header.last_copied_run,
-                _ => found.run_time != latest_time,
-            };
-            if is_taken && self.header.goal == Goal::Run && !self.has_reused_number_of(found) {
-                self.add_range(number, found.serial);
-                has_found = true;
-            }
-        }
-        has_found
     }
 
     /// Returns whether a task is live and wanted, but another run has had its number.

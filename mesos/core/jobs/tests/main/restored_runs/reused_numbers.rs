@@ -120,9 +120,36 @@ fn second_loss_of_the_log_kills_neither_run_with_the_same_number() {
         }
         harness.restore(Vec::new()).run(30);
         harness.apply(FILE).run(30);
-        harness.set("a2", Condition::Normal).set("b1", Condition::Normal).run(100);
         let backup = harness.backup();
-        harness.restore(backup).run(100);
+        harness.restore(backup).run(30);
+        harness.set("a2", Condition::Normal).set("b1", Condition::Normal).run(100);
         assert_eq!((harness.tasks(), unclaimed_tasks(&harness)), (tasks, 1), "{late_agent:?}");
+    }
+}
+
+#[test]
+fn backup_from_before_the_loss_kills_neither_run_with_the_same_number() {
+    for file in [FILE, "command = 'serve'; kind = 'scheduled'; schedule.cron = '0 0 1 6 *'"] {
+        for is_late in [false, true] {
+            let mut harness = Harness::new(&["a1", "b1"]);
+            harness
+                .apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'")
+                .apply(file)
+                .run(15);
+            request_run(harness.set("a1", Condition::Deactivated));
+            harness.run(15);
+            let backup = harness.backup();
+            harness.cluster.fail_over();
+            harness.set("a1", Condition::Normal).set("b1", Condition::Unknown).restore(Vec::new()).run(30);
+            assert_eq!(request_run(harness.apply(file)), 1);
+            harness.run(15);
+            if !is_late {
+                harness.set("b1", Condition::Normal).run(100);
+            }
+            let tasks = harness.tasks();
+            harness.restore(backup).run(30);
+            harness.set("b1", Condition::Normal).run(100);
+            assert_eq!((harness.tasks(), unclaimed_tasks(&harness)), (tasks, 1), "{file}, {is_late}");
+        }
     }
 }
