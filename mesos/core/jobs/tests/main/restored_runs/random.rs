@@ -275,7 +275,7 @@ impl Scenario {
     }
 }
 
-fn run_of(task: &TaskInfo) -> (u64, i64) {
+pub(super) fn run_of(task: &TaskInfo) -> (u64, i64) {
     let time = labels::value(task.labels.as_ref(), "mesos.jobs.run_time").unwrap();
     (variable(task, "MESOS_JOB_RUN").unwrap().parse().unwrap(), time.parse().unwrap())
 }

@@ -1,10 +1,16 @@
 //! Late tasks whose run number a newer run has taken.
 
-use mesos_api::v1::TaskState;
+use std::collections::BTreeSet;
+
+use mesos_api::v1::{TaskInfo, TaskState};
 use mesos_jobs::Change;
 use mesos_jobs::view::JobState;
+use rand::SeedableRng;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::seq::IndexedRandom;
 
 use super::numbers::{assert_run_beside, request_run};
+use super::random::run_of;
 use crate::harness::{Condition, Harness};
 
 const FILE: &str = "command = 'serve'; kind = 'batch'; manual = true";
@@ -152,4 +158,57 @@ fn backup_from_before_the_loss_kills_neither_run_with_the_same_number() {
             assert_eq!((harness.tasks(), unclaimed_tasks(&harness)), (tasks, 1), "{file}, {is_late}");
         }
     }
+}
+
+/// Requests runs, loses logs and hides agents at random. No task ends, and nothing justifies the end of a run.
+fn recover_repeatedly(seed: u64) {
+    let mut random = Xoshiro256PlusPlus::seed_from_u64(seed);
+    let kind = *[
+        "kind = 'batch'; manual = true",
+        "kind = 'scheduled'; schedule.cron = '0 0 1 6 *'; schedule.overlap = 'allow'",
+    ]
+    .choose(&mut random)
+    .unwrap();
+    let file = format!("command = 'serve'; {kind}; resources.cpus = 0.01; placement.attributes.zone = 'b'");
+    let mut harness = Harness::new(&["a1", "b1", "b2"]);
+    harness.apply_named("other", "command = 'serve'; placement.attributes.zone = 'a'").apply(&file).run(15);
+    let mut logs = vec![Vec::new()];
+    let mut history = Vec::new();
+    for _ in 0..14 {
+        let agent = *["b1", "b2"].choose(&mut random).unwrap();
+        let action = *["run", "run", "back up", "restore", "hide", "return"].choose(&mut random).unwrap();
+        history.push(format!("{action} {agent}: {:?}", harness.tasks()));
+        match action {
+            "run" => {
+                let (request, now) = (Change::Run { parameters: Default::default() }, harness.now());
+                // The job may have too many active runs.
+                _ = harness.wake().scheduler.change("job", request, &|_| true, now);
+            }
+            "back up" => logs.push(harness.backup()),
+            "restore" => _ = harness.restore(logs.choose(&mut random).unwrap().clone()).apply(&file),
+            "hide" => {
+                harness.cluster.fail_over();
+                harness.set(agent, Condition::Unknown).restore(Vec::new()).apply(&file);
+            }
+            _ => _ = harness.set(agent, Condition::Normal),
+        }
+        harness.run(20);
+    }
+    harness.set("b1", Condition::Normal).set("b2", Condition::Normal).run(150);
+    let runs_of = |tasks: Vec<&TaskInfo>| -> BTreeSet<_> {
+        tasks.into_iter().filter(|task| task.name.starts_with("job.")).map(run_of).collect()
+    };
+    let live = runs_of(harness.cluster.tasks.values().map(|task| &task.info).collect());
+    assert_eq!(live, runs_of(harness.launches()), "seed {seed}: {history:#?}");
+}
+
+#[test]
+fn repeated_recoveries_end_no_run_for_100_seeds() {
+    (0..100).for_each(recover_repeatedly);
+}
+
+#[test]
+#[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
+fn repeated_recoveries_end_no_run_for_10_000_seeds() {
+    (0..10_000).for_each(recover_repeatedly);
 }
