@@ -49,7 +49,6 @@ impl Job {
             if tasks.iter().any(is_of_later_run) {
                 continue;
             }
-            self.take_run_number(found.key.run, inherited_until);
             let unstarted_before = unstarted.len();
             if self.knows_inputs_of(found) && self.spec().kind == Kind::Batch {
                 // The file was applied again, and its run is already under way.
@@ -57,6 +56,11 @@ impl Job {
             }
             let is_applied_again = unstarted.len() < unstarted_before;
             self.adopt_run(found, tasks, is_applied_again, step);
+        }
+        // These runs were started by lost entries, so their numbers are not recorded yet.
+        let started = self.header.runs.iter().filter(|run| is_found(run) && !self.has_started(run));
+        for number in started.map(|run| run.number).collect::<Vec<_>>() {
+            self.take_run_number(number, inherited_until);
         }
         // A client follows a requested run by its number, so that changes only if another run has it.
         let keeps_number = |run: &mut Run| self.is_requested(run.number) && !is_number_used(run);

@@ -13,12 +13,14 @@ fn run_number_by_time(now: Time) -> u64 {
 }
 
 impl Job {
+    pub(crate) fn has_started(&self, run: &Run) -> bool {
+        let mut instances = self.instances.range(run.keys());
+        instances.any(|(_, instance)| !instance.tasks.is_empty() || instance.last_exit.is_some())
+    }
+
     /// Removes the selected runs that have launched nothing, so that they can get other numbers.
     pub(crate) fn take_unstarted_runs(&mut self, is_selected: impl Fn(&Run) -> bool) -> Vec<Run> {
-        let is_unstarted = |run: &&Run| {
-            let mut instances = self.instances.range(run.keys());
-            instances.all(|(_, instance)| instance.tasks.is_empty() && instance.last_exit.is_none())
-        };
+        let is_unstarted = |run: &&Run| !self.has_started(run);
         let taken: Vec<Run> =
             self.header.runs.iter().filter(is_unstarted).copied().filter(is_selected).collect();
         self.header.edit().runs.retain(|run| !taken.contains(run));

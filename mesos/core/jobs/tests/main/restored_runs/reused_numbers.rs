@@ -208,6 +208,11 @@ fn repeated_recoveries_end_no_run_for_100_seeds() {
 }
 
 #[test]
+fn repeated_recoveries_end_no_run_for_a_seed_that_found_a_fault() {
+    recover_repeatedly(673);
+}
+
+#[test]
 #[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
 fn repeated_recoveries_end_no_run_for_10_000_seeds() {
     (0..10_000).for_each(recover_repeatedly);
