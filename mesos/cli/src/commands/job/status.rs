@@ -61,16 +61,23 @@ fn warn_about(server: &ServerStatus, listed: &[Summary]) {
         note(&plain(&format!("warning: {wait}")));
     }
     for (job, tasks) in &server.unclaimed {
-        let warning = if listed.iter().any(|summary| summary.name == *job) {
-            format!(
-                "job {job} has running tasks of a lost log that it has not adopted ({tasks}); see 'mesos tasks'"
-            )
-        } else {
-            format!(
-                "job {job} is not in the server's log, but it has running tasks ({tasks}); apply its file to adopt them"
-            )
-        };
-        note(&plain(&format!("warning: {warning}")));
+        let is_listed = listed.iter().any(|summary| summary.name == *job);
+        note(&plain(&unclaimed_warning(job, *tasks, is_listed)));
+    }
+}
+
+/// A listed job leaves a task unclaimed if it is another user's, or if another run has taken its run's number.
+fn unclaimed_warning(job: &str, tasks: usize, is_listed: bool) -> String {
+    if is_listed {
+        format!(
+            "warning: job {job} has running tasks of a lost log that it has not adopted ({tasks}); see 'mesos tasks', \
+             and apply its file again if they run as another user"
+        )
+    } else {
+        format!(
+            "warning: job {job} is not in the server's log, but it has running tasks ({tasks}); apply its file to \
+             adopt them"
+        )
     }
 }
 
@@ -182,4 +189,18 @@ pub(super) async fn endpoints(args: &Endpoints) -> Result<()> {
         .into_iter()
         .map(|it| [it.job, it.instance.to_string(), it.port, it.address].map(|cell| plain(&cell)));
     print(table(["JOB", "INSTANCE", "PORT", "ADDRESS"], &Vec::from_iter(rows)).as_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::unclaimed_warning;
+
+    #[test]
+    fn listed_job_with_unclaimed_tasks_is_not_reported_as_missing() {
+        let missing = unclaimed_warning("db", 2, false);
+        assert!(missing.contains("job db is not in the server's log"), "{missing}");
+        let listed = unclaimed_warning("db", 2, true);
+        assert!(listed.contains("has not adopted (2)"), "{listed}");
+        assert!(listed.contains("apply its file again"), "{listed}");
+    }
 }
