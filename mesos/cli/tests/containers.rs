@@ -7,7 +7,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
 use mesos_testing::free_port;
-use nix::sys::signal::Signal;
+use nix::sys::signal::{SigSet, SigmaskHow, Signal};
 use serde_json::json;
 
 use crate::harness::{
@@ -208,6 +208,22 @@ fn interactive_shell_restores_the_terminal() {
     standalone.done(&["kill", "c"]);
     assert_eq!(terminal.wait().code(), Some(137));
     assert!(terminal.is_cooked());
+}
+
+#[test]
+fn signals_that_the_parent_has_blocked_are_handled() {
+    let standalone = StandaloneAgent::start();
+    standalone.done(&["launch", "--id", "c", "exec sleep 600"]);
+    let mask = SigSet::all().thread_swap_mask(SigmaskHow::SIG_BLOCK).unwrap();
+    let mut terminal = standalone.terminal(&["exec", "-it", "c", "sh"]);
+    mask.thread_set_mask().unwrap();
+    terminal.type_in("stty size\n");
+    terminal.until_shown("30 100");
+    terminal.resize(40, 120);
+    terminal.type_in("until [ \"$(stty size)\" = '40 120' ]; do sleep 0.01; done; echo re''sized\n");
+    terminal.until_shown("resized");
+    terminal.signal(Signal::SIGTERM);
+    assert_eq!(terminal.wait().code(), Some(130));
 }
 
 #[test]
