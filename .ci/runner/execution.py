@@ -5,6 +5,7 @@ import signal
 import subprocess
 import time
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 from .sessions import Sessions
@@ -14,12 +15,23 @@ from .step import REPOSITORY, Kind, Result, Status, Step
 GRACE_SECONDS = 15.0
 
 
-def lower_priority() -> None:
-    # At nice 19, a few compilers would outweigh one of the product's background threads, which have nice 10.
-    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
-    # With sched_autogroup, the policy counts only within a session, and this value counts between sessions.
+def set_autogroup_nice(value: int) -> None:
+    """With sched_autogroup, this value counts between sessions, and a process's priority only within one."""
     with suppress(OSError):
-        Path("/proc/self/autogroup").write_text("19")
+        Path("/proc/self/autogroup").write_text(str(value))
+
+
+def set_priority(kind: Kind) -> None:
+    """Ranks isolated steps above builds, and builds above idle steps, with and without sched_autogroup."""
+    match kind:
+        case Kind.ISOLATED:
+            set_autogroup_nice(-10)
+        case Kind.BUILD:
+            os.nice(19)
+        case Kind.IDLE:
+            # At nice 19, their compilers would outweigh the product's background threads, which have nice 10.
+            os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+            set_autogroup_nice(19)
 
 
 class Execution:
@@ -40,7 +52,7 @@ class Execution:
                 stdout=output,
                 stderr=output,
                 start_new_session=True,
-                preexec_fn=lower_priority if step.kind is Kind.IDLE else None,
+                preexec_fn=partial(set_priority, step.kind),
             )
         self._sessions = Sessions(self._process.pid)
 

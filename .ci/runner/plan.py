@@ -6,8 +6,9 @@ TOOLS = ("build-tools",)
 PACKAGES = (*TOOLS, "packages")
 FETCHED = (*PACKAGES, "fetch")
 INSTALLED = (*PACKAGES, "python-clients")
+RUNNABLE = (*INSTALLED, "build")
+RUNNABLE_WITH_IMAGES = (*RUNNABLE, "stack-images")
 BUILT = (*INSTALLED, "test-build")
-BUILT_WITH_IMAGES = (*BUILT, "stack-images")
 
 # Keeps other feature variants out of target/debug, and avoids a second build of OpenSSL.
 SEPARATE_TARGET = "CARGO_TARGET_DIR=target/check OPENSSL_NO_VENDOR=1"
@@ -22,6 +23,8 @@ PREPARATION = [
     Step("stack-images", ".ci/stack images", Kind.INSTALL, PACKAGES),
     # A download could time out at the priority of an idle step.
     Step("fetch", "cargo fetch --target host-tuple && .ci/windows fetch", Kind.INSTALL, PACKAGES),
+    # The test build has the same features, so it does not replace `mesos` under a step that runs it.
+    Step("build", "cargo build --bin mesos", Kind.BUILD, TOOLS),
     Step("test-build", "cargo test --workspace --no-run", Kind.BUILD, TOOLS),
     Step("bench-build", "cargo test --workspace --no-run --benches", Kind.BUILD, ("test-build",)),
 ]
@@ -29,10 +32,10 @@ PREPARATION = [
 FIRST_COMMAND = Step("first-command", ".ci/readme first-command", Kind.BUILD, TOOLS)
 
 GATE = [
-    # The steps that mostly wait come first, while the idle steps still have work.
-    Step("stack-default", ".ci/stack default", Kind.ISOLATED, BUILT_WITH_IMAGES, timeout_minutes=15),
-    Step("stack-secure", ".ci/stack secure", Kind.ISOLATED, BUILT_WITH_IMAGES, timeout_minutes=15),
-    Step("stack-network", ".ci/stack-network", Kind.ISOLATED, BUILT, timeout_minutes=10),
+    # These mostly wait, so they run during the test build. The idle steps fill the waits of the tests.
+    Step("stack-default", ".ci/stack default", Kind.ISOLATED, RUNNABLE_WITH_IMAGES, timeout_minutes=15),
+    Step("stack-secure", ".ci/stack secure", Kind.ISOLATED, RUNNABLE_WITH_IMAGES, timeout_minutes=15),
+    Step("stack-network", ".ci/stack-network", Kind.ISOLATED, RUNNABLE, timeout_minutes=10),
     Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
     Step("runner", f"{UNIT_TESTS} .ci/runner", timeout_minutes=5),

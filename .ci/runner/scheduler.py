@@ -24,11 +24,12 @@ def may_start(kind: Kind, running: Sequence[Kind]) -> bool:
         case Kind.INSTALL:
             return foreground <= {Kind.INSTALL, Kind.BUILD}
         case Kind.BUILD:
-            return foreground <= {Kind.INSTALL}
+            return foreground <= {Kind.INSTALL, Kind.ISOLATED}
         case Kind.EXCLUSIVE:
             return not foreground
         case Kind.ISOLATED:
-            return foreground <= {Kind.ISOLATED} and running.count(Kind.ISOLATED) < ISOLATED_STEPS_MAX
+            has_room = running.count(Kind.ISOLATED) < ISOLATED_STEPS_MAX
+            return has_room and foreground <= {Kind.ISOLATED, Kind.BUILD}
         case Kind.IDLE:
             return running.count(Kind.IDLE) < IDLE_STEPS_MAX
 

@@ -16,7 +16,7 @@ class Kind(Enum):
     BUILD = auto()
     # Depends on timing, fixed ports, cgroups, bridges, iptables or Docker. Only idle steps run beside it.
     EXCLUSIVE = auto()
-    # Has namespaces and cgroups of its own. Runs beside idle steps and other isolated ones.
+    # Has namespaces and cgroups of its own. Runs beside a build, idle steps and other isolated ones.
     ISOLATED = auto()
     # Needs only CPU time, and runs at the lowest priority. It must not change target/debug.
     IDLE = auto()

@@ -66,9 +66,9 @@ class SchedulerTest(unittest.TestCase):
             self.assertEqual(may_start(kind, [Kind.EXCLUSIVE]), kind is Kind.IDLE)
             self.assertEqual(may_start(Kind.EXCLUSIVE, [kind]), kind is Kind.IDLE)
 
-    def test_isolated_steps_run_three_at_a_time_and_beside_idle_steps(self) -> None:
+    def test_isolated_steps_run_three_at_a_time_and_beside_a_build_and_idle_steps(self) -> None:
         for kind in Kind:
-            is_allowed = kind in (Kind.IDLE, Kind.ISOLATED)
+            is_allowed = kind in (Kind.BUILD, Kind.IDLE, Kind.ISOLATED)
             self.assertEqual(may_start(kind, [Kind.ISOLATED]), is_allowed)
             self.assertEqual(may_start(Kind.ISOLATED, [kind]), is_allowed)
         self.assertTrue(may_start(Kind.ISOLATED, [Kind.ISOLATED] * 2))
@@ -80,6 +80,12 @@ class SchedulerTest(unittest.TestCase):
         self.assertIn("SCHED_IDLE", log)
         if os.geteuid() == 0 and Path("/proc/self/autogroup").exists():
             self.assertIn("nice 19", log)
+
+    def test_build_yields_to_an_isolated_step(self) -> None:
+        self.statuses(Step("a", "nice", Kind.BUILD), Step("b", "cat /proc/self/autogroup", Kind.ISOLATED))
+        self.assertEqual((self.scratch / "a.log").read_text(), "19\n")
+        if os.geteuid() == 0 and Path("/proc/self/autogroup").exists():
+            self.assertIn("nice -10", (self.scratch / "b.log").read_text())
 
     def test_cpu_time_includes_child_processes(self) -> None:
         busy = "python3 -c 'import time\nwhile time.process_time() < 0.2: pass'; true"
