@@ -211,7 +211,7 @@ fn interactive_shell_restores_the_terminal() {
 }
 
 #[test]
-fn signals_that_the_parent_has_blocked_are_handled() {
+fn inherited_signal_mask_blocks_sigterm_but_not_a_resize() {
     let standalone = StandaloneAgent::start();
     standalone.done(&["launch", "--id", "c", "exec sleep 600"]);
     let mask = SigSet::all().thread_swap_mask(SigmaskHow::SIG_BLOCK).unwrap();
@@ -223,7 +223,10 @@ fn signals_that_the_parent_has_blocked_are_handled() {
     terminal.type_in("until [ \"$(stty size)\" = '40 120' ]; do sleep 0.01; done; echo re''sized\n");
     terminal.until_shown("resized");
     terminal.signal(Signal::SIGTERM);
-    assert_eq!(terminal.wait().code(), Some(130));
+    terminal.type_in("echo $((6 * 7))\n");
+    terminal.until_shown("42");
+    terminal.type_in("exit 9\n");
+    assert_eq!(terminal.wait().code(), Some(9));
 }
 
 #[test]

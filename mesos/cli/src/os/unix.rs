@@ -20,7 +20,7 @@ pub(crate) use mesos_csi_plugin::{Backing, PublishBy};
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, fcntl};
 use nix::libc;
-use nix::sys::signal::SigSet;
+use nix::sys::signal::{SIGWINCH, SigSet};
 use nix::sys::stat::fstat;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
@@ -50,17 +50,10 @@ pub(crate) const AGENT_ABOUT: &str = "Run an agent, which runs the tasks that fr
 
 /// Prepares the process and calls `run`.
 pub(crate) fn start(arguments: Vec<String>, run: fn(Vec<String>) -> ExitCode) -> ExitCode {
-    unblock_handled_signals();
-    run(arguments)
-}
-
-/// A process inherits its parent's signal mask, and a handler never runs for a blocked signal. Threads inherit the mask
-/// too, so this must precede them.
-fn unblock_handled_signals() {
-    use nix::sys::signal::Signal::{SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGWINCH};
-    let handled = SigSet::from_iter([SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGWINCH]);
+    // An inherited mask must not hide a resize of the terminal, but may shield the process from the signals that end it.
     // `pthread_sigmask` fails only for an invalid operation.
-    let _ = handled.thread_unblock();
+    let _ = SigSet::from(SIGWINCH).thread_unblock();
+    run(arguments)
 }
 
 /// Listens for the request that makes an agent leave the cluster.
