@@ -108,7 +108,7 @@ mod tests {
             "prost-build" | "prost-types" => "prost".to_owned(),
             "tracing-subscriber" => "tracing".to_owned(),
             "http" | "http-body" | "http-body-util" | "hyper-util" | "tower-service" => "hyper".to_owned(),
-            "hyper-openssl" | "openssl-probe" | "openssl-src" | "tokio-openssl" => "openssl".to_owned(),
+            "hyper-openssl" | "openssl-probe" | "tokio-openssl" => "openssl".to_owned(),
             "futures-core" => "futures".to_owned(),
             "tokio-tungstenite" => "axum".to_owned(),
             "tokio-stream" => "tokio".to_owned(),
