@@ -13,7 +13,7 @@ use crate::node::WeakNode;
 use crate::pid::AnyProcess;
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::{Address, Context, Future, FutureError, Node, Pid, Process};
+use crate::{Address, Context, Node, Pid, Process};
 
 #[cfg(test)]
 mod tests;
@@ -151,27 +151,6 @@ impl<P: Process> Group<P> {
             member.tell(move |process, cx| f(process, cx));
         }
         members.len()
-    }
-
-    /// Sends `f` to one member, chosen round-robin. If the group is empty, drops `f` and returns `false`.
-    #[deprecated(note = "use `Address::try_tell`")]
-    pub fn tell_one(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
-        let Some(member) = self.inner.next() else { return false };
-        member.tell(f);
-        true
-    }
-
-    /// [Asks](Pid::ask) one member, chosen as in [`Group::tell_one`]. The future is abandoned if the group is
-    /// empty.
-    #[deprecated(note = "use `Address::ask_timeout`")]
-    pub fn ask_one<R: Send + 'static>(
-        &self,
-        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
-    ) -> Future<R> {
-        match self.inner.next() {
-            Some(member) => member.ask(f),
-            None => Future::from(Err(FutureError::Abandoned)),
-        }
     }
 }
 

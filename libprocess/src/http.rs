@@ -124,8 +124,3 @@ pub use server::serve;
 pub(crate) use server::serve_on;
 pub use server::service::Service;
 pub use tower::ServiceBody;
-
-/// Former name of [`BodyPolicy`].
-#[deprecated(note = "use `BodyPolicy`")]
-#[doc(hidden)]
-pub type Intake = BodyPolicy;

@@ -66,11 +66,6 @@ use crate::pid::{AnyProcess, Hook, Link};
 use crate::tls::Tls;
 use crate::{Clock, Node, Upid, open_files, trace};
 
-/// Former name of [`InFlightMessage`].
-#[deprecated(note = "use `InFlightMessage`")]
-#[doc(hidden)]
-pub type Passing<'a> = InFlightMessage<'a>;
-
 /// The time for which a node that is shutting down waits for queued messages to be sent. This is real time,
 /// because the peer does not follow the node's clock.
 const CLOSE_WAIT_MAX: Duration = Duration::from_secs(1);

@@ -222,11 +222,8 @@ fn poll_handler(
     poll: &mut dyn FnMut() -> Poll<Result<(), Failure>>,
 ) -> Poll<Result<(), Failure>> {
     let _hook = actor.transitions().and_then(|it| lineage::enter(it, actor.lifecycle.stage()));
-    let has_tokio_budget = actor.node.runtime().has_tokio_budget();
     let polled = waits::in_handler(&actor.lifecycle, identity, || {
-        with_budget(has_tokio_budget, || {
-            if actor.lifecycle.is_ending() { actor.node.run_stop_hook(poll) } else { poll() }
-        })
+        with_budget(|| if actor.lifecycle.is_ending() { actor.node.run_stop_hook(poll) } else { poll() })
     });
     if polled.is_ready() {
         waits::end_handler(&actor.lifecycle, identity);

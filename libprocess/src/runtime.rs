@@ -31,8 +31,7 @@
 //!
 //! By default, handlers never run on tokio's threads. They can call `block_on`, `blocking_send` and
 //! `blocking_lock`, and a slow one delays no tokio task. Async handlers have tokio's cooperative budget, so like a tokio
-//! task, they must not wait for tokio's channels or sockets with another executor's `block_on`. On a node with
-//! [`dedicated_workers`](crate::NodeBuilder::dedicated_workers) they can, because that budget does not apply.
+//! task, they must not wait for tokio's channels or sockets with another executor's `block_on`.
 //!
 //! # Running on the caller's thread
 //!
@@ -76,8 +75,6 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 pub use background::lower_priority;
-#[allow(deprecated)]
-pub use background::{give_way, step_aside};
 pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use blocking::BlockingThreads;
@@ -143,7 +140,6 @@ pub(crate) enum Threads {
 /// Which actors of a node may run on the tokio thread of their caller.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) enum CallerThread {
-    Never,
     /// Those whose type opts in.
     #[default]
     OptedIn,
@@ -178,8 +174,10 @@ impl Runtime {
         let schedules_blocking_work = matches!(threads, Threads::Custom(_));
         let (queue, caller_thread) = match threads {
             Threads::Pool(caller_thread) => (Queue::Pool(pool::get()?), caller_thread),
-            Threads::Tokio => (Queue::Custom(Arc::new(TokioScheduler(tokio.clone()))), CallerThread::Never),
-            Threads::Custom(scheduler) => (Queue::Custom(scheduler), CallerThread::Never),
+            Threads::Tokio => {
+                (Queue::Custom(Arc::new(TokioScheduler(tokio.clone()))), CallerThread::default())
+            }
+            Threads::Custom(scheduler) => (Queue::Custom(scheduler), CallerThread::default()),
         };
         Ok(Self { tokio, queue, caller_thread, tokio_workers: OnceLock::new(), schedules_blocking_work })
     }
@@ -187,13 +185,6 @@ impl Runtime {
     /// Returns `true` if the node uses a custom [`Scheduler`].
     pub(crate) fn is_own(&self) -> bool {
         matches!(self.queue, Queue::Custom(_))
-    }
-
-    /// Returns `false` if handlers may wait for tokio's resources with an executor of their own, which would hang once
-    /// tokio's budget is used up.
-    #[inline]
-    pub(crate) fn has_tokio_budget(&self) -> bool {
-        self.is_own() || !matches!(self.caller_thread, CallerThread::Never)
     }
 
     /// Returns the simulated duration of blocking work, if the node uses a custom [`Scheduler`].
@@ -251,7 +242,6 @@ impl Runtime {
     /// Schedules an actor for a caller outside the pool that is about to wait.
     fn wake_for_caller(&self, pool: &'static Pool, work: Work, opted_in: bool) {
         let is_allowed = match self.caller_thread {
-            CallerThread::Never => false,
             CallerThread::OptedIn => opted_in,
             CallerThread::Always => true,
         };

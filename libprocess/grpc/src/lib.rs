@@ -38,8 +38,7 @@
 //! With [`cancel_on_drop`](libprocess::Future::cancel_on_drop), as above, a timeout or `select!` that drops the
 //! future cancels the call.
 //!
-//! TLS is available with any set of Cargo features. To build without OpenSSL, set
-//! `RUSTFLAGS="--cfg libprocess_grpc_no_tls"`; a channel or server that asks for TLS is then an error.
+//! The default Cargo feature `tls` links OpenSSL. Without it, a channel or server that asks for TLS is an error.
 
 #![forbid(unsafe_code)]
 

@@ -1,7 +1,7 @@
 //! TLS configuration.
 
-#[cfg_attr(not(libprocess_grpc_no_tls), path = "tls/openssl.rs")]
-#[cfg_attr(libprocess_grpc_no_tls, path = "tls/absent.rs")]
+#[cfg_attr(feature = "tls", path = "tls/openssl.rs")]
+#[cfg_attr(not(feature = "tls"), path = "tls/absent.rs")]
 mod backend;
 
 use std::path::{Path, PathBuf};

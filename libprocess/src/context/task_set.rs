@@ -47,11 +47,11 @@ impl TaskHandle {
         self.0.canceled.load(Ordering::Acquire)
     }
 
-    fn poll(&self, cx: &mut Context<'_>, has_tokio_budget: bool) -> Poll<()> {
+    fn poll(&self, cx: &mut Context<'_>) -> Poll<()> {
         *self.0.waker.lock() = Some(cx.waker().clone());
         let future = self.0.future.lock();
         match &mut *future.borrow_mut() {
-            Some(future) if !self.is_canceled() => with_budget(has_tokio_budget, || future.as_mut().poll(cx)),
+            Some(future) if !self.is_canceled() => with_budget(|| future.as_mut().poll(cx)),
             _ => Poll::Ready(()),
         }
     }
@@ -104,8 +104,7 @@ impl TaskSet {
             state.tasks.insert(number, task.clone());
             number
         };
-        let running =
-            RunningTask { set: self, task, number, has_tokio_budget: node.runtime().has_tokio_budget() };
+        let running = RunningTask { set: self, task, number };
         node.run_task(Box::pin(poll_fn(move |cx| running.poll(cx))));
     }
 
@@ -136,12 +135,11 @@ struct RunningTask {
     set: Arc<TaskSet>,
     task: TaskHandle,
     number: u64,
-    has_tokio_budget: bool,
 }
 
 impl RunningTask {
     fn poll(&self, cx: &mut Context<'_>) -> Poll<()> {
-        let polled = self.set.guard(|| self.task.poll(cx, self.has_tokio_budget)).unwrap_or(Poll::Ready(()));
+        let polled = self.set.guard(|| self.task.poll(cx)).unwrap_or(Poll::Ready(()));
         if polled.is_ready() {
             // A test clock waits for the poll, but not for the destructor below.
             self.set.guard(|| self.task.drop_future());

@@ -51,16 +51,15 @@ async fn address_methods_select_members_round_robin() {
 }
 
 #[tokio::test]
-#[expect(deprecated, reason = "`tell_one` and `ask_one` must keep working")]
 async fn members_are_selected_round_robin() {
     let (_clock, node) = paused_node().await;
     let group = node.group("workers");
-    assert!(!group.tell_one(|_worker, _cx| {}));
-    assert_eq!(group.ask_one(|_worker, _cx| ()).await, Err(FutureError::Abandoned));
+    assert!(group.try_tell(|_worker, _cx| {}).is_err());
+    assert!(group.ask_timeout(std::time::Duration::MAX, |_worker, _cx| ()).await.is_err());
     let workers: Vec<_> = (0..3).map(|_| node.spawn(Worker::default())).collect();
     workers.iter().for_each(|worker| _ = group.join(worker));
     for job in 0..7 {
-        assert!(group.tell_one(move |worker, _cx| worker.jobs.push(job)));
+        assert_eq!(group.try_tell(move |worker, _cx| worker.jobs.push(job)), Ok(()));
     }
     assert_eq!(group.broadcast(|worker, _cx| worker.jobs.push(100)), 3);
     let mut all = Vec::new();
@@ -69,7 +68,8 @@ async fn members_are_selected_round_robin() {
     }
     all.sort_unstable();
     assert_eq!(all, [3, 3, 4]);
-    assert_eq!(group.ask_one(|worker, _cx| worker.jobs.last().copied()).await, Ok(Some(100)));
+    let last = group.ask_timeout(std::time::Duration::MAX, |worker, _cx| worker.jobs.last().copied());
+    assert_eq!(last.await, Ok(Some(100)));
 }
 
 #[tokio::test]

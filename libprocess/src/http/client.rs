@@ -76,14 +76,6 @@ impl ClientBuilder {
         self
     }
 
-    /// Former name of [`ClientBuilder::connect_timeout`].
-    #[deprecated(note = "use `connect_timeout`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn connect_wait_max(self, wait: Duration) -> Self {
-        self.connect_timeout(wait)
-    }
-
     /// Builds the client.
     pub fn build(self) -> Client {
         let connector = Connector::new(self.connect_timeout, self.trust, self.unix_socket);

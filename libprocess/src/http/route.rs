@@ -124,13 +124,6 @@ impl Route {
         self
     }
 
-    /// Former name of [`Route::body_idle_timeout`].
-    #[deprecated(note = "use `body_idle_timeout`")]
-    #[doc(hidden)]
-    pub fn body_silence_max(self, wait: Duration) -> Self {
-        self.body_idle_timeout(wait)
-    }
-
     /// Sets the response timeout. If it expires, the server abandons the reply and responds with 504.
     ///
     /// The timeout runs on the node's clock, from the end of the request (or of its headers, if the body is
@@ -138,13 +131,6 @@ impl Route {
     pub fn response_timeout(mut self, wait: Duration) -> Self {
         self.response_timeout = Some(wait);
         self
-    }
-
-    /// Former name of [`Route::response_timeout`].
-    #[deprecated(note = "use `response_timeout`")]
-    #[doc(hidden)]
-    pub fn answer_wait_max(self, wait: Duration) -> Self {
-        self.response_timeout(wait)
     }
 
     /// Limits the number of requests in flight. A streaming response counts until it ends. Requests over the
@@ -158,14 +144,6 @@ impl Route {
     /// slash denotes a subpath, which has no handler.
     pub fn directory(mut self) -> Self {
         self.directory = true;
-        self
-    }
-
-    /// Has no effect: all handlers of a process run on the worker threads.
-    #[deprecated(
-        note = "has no effect; use `Context::serve` to respond without going through the process's mailbox"
-    )]
-    pub fn quick(self) -> Self {
         self
     }
 }

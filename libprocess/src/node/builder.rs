@@ -133,16 +133,6 @@ impl NodeBuilder {
         self
     }
 
-    /// Keeps all actors of the node off tokio's threads, even those whose type
-    /// [opts in](crate::Process::RUN_ON_CALLER_THREAD).
-    ///
-    /// tokio's cooperative budget then does not apply. An async handler can wait for a tokio channel with another
-    /// executor's `block_on`, and does not yield while tokio's channels and sockets are always ready.
-    pub fn dedicated_workers(mut self) -> Self {
-        self.caller_thread = CallerThread::Never;
-        self
-    }
-
     /// Makes the node work with tokio's paused time, as in `#[tokio::test(start_paused = true)]`.
     ///
     /// All actors run as tokio tasks, so tokio does not skip ahead while one has work to do, and handlers must not

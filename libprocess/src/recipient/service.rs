@@ -7,7 +7,7 @@ use std::task::{Context, Poll, ready};
 
 use super::Recipient;
 use crate::bounded::{Permit, Refused};
-use crate::{AsyncMessageHandler, CancelOnDrop, FutureError, Pid, Process, Promise};
+use crate::{CancelOnDrop, FutureError, Promise};
 
 type Reservation = Result<Option<Permit>, Refused<()>>;
 
@@ -40,17 +40,6 @@ impl<M, R> Recipient<M, R> {
     #[doc(alias = "tower")]
     pub fn into_service(self) -> ActorService<M, R> {
         ActorService { recipient: self, reserving: None, reserved: None }
-    }
-}
-
-impl<P: Process> Pid<P> {
-    /// Returns a `tower::Service` that runs `handler` on this actor for each request.
-    #[deprecated(note = "use `Recipient::into_service`, which works with every handle")]
-    pub fn service<M: Send + 'static, R: Send + 'static>(
-        &self,
-        handler: impl AsyncMessageHandler<P, M, R>,
-    ) -> ActorService<M, R> {
-        Recipient::new_async(self, handler).into_service()
     }
 }
 

@@ -24,11 +24,4 @@ impl Node {
             has_capacity.await;
         }
     }
-
-    /// Former name of [`Node::wait_for_capacity`].
-    #[deprecated(note = "use `wait_for_capacity`")]
-    #[doc(hidden)]
-    pub async fn room(&self, pid: &Upid) {
-        self.wait_for_capacity(pid).await;
-    }
 }

@@ -96,11 +96,4 @@ impl<P: Process> Context<P> {
         }
         self.link(pid);
     }
-
-    /// Former name of [`Context::relink`].
-    #[deprecated(note = "use `relink`")]
-    #[doc(hidden)]
-    pub fn link_anew(&mut self, pid: &Upid) {
-        self.relink(pid);
-    }
 }

@@ -18,18 +18,6 @@ pub fn lower_priority() {
     }
 }
 
-/// Deprecated name of [`lower_priority`].
-#[deprecated(note = "use `lower_priority`")]
-#[doc(hidden)]
-pub fn give_way() {
-    lower_priority();
-}
-
-/// Has no effect: the operating system schedules low-priority threads.
-#[deprecated(note = "has no effect; use `lower_priority` alone to lower the priority of a thread")]
-#[inline]
-pub fn step_aside() {}
-
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
     use super::*;

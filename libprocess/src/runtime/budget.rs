@@ -23,15 +23,13 @@ thread_local! {
     static READY_FUTURES_LEFT: Cell<Option<u8>> = const { Cell::new(None) };
 }
 
-/// Calls `poll` with a full budget, which covers tokio's resources if `limits_tokio` is set.
+/// Calls `poll` with a full budget, which also covers tokio's resources.
 #[inline(always)]
-pub(crate) fn with_budget<T>(limits_tokio: bool, poll: impl FnOnce() -> T) -> T {
+pub(crate) fn with_budget<T>(poll: impl FnOnce() -> T) -> T {
     let _restore = RestoreLimit(READY_FUTURES_LEFT.replace(Some(READY_FUTURES_MAX)));
     let mut poll = Some(poll);
     let budgeted = poll_fn(|_| {
-        if limits_tokio {
-            refill();
-        }
+        refill();
         poll.take().map_or(Poll::Pending, |poll| Poll::Ready(poll()))
     });
     // `unconstrained` removes the budget again, so that synchronous handlers have none.

@@ -164,10 +164,6 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         drop(cleared); // Drop it outside the lock.
     }
 
-    pub(super) fn reopen(&self) {
-        self.state.lock().closed = false;
-    }
-
     /// Abandons all waiters, because there will be no further instance.
     pub(super) fn close(&self) {
         let waiting = {

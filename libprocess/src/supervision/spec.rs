@@ -1,6 +1,5 @@
 //! Child specifications.
 
-use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
@@ -158,7 +157,7 @@ impl<P: Process, H: Handle<P> + fmt::Debug> fmt::Debug for ChildSpec<P, H> {
 }
 
 /// A type-erased child specification.
-pub(super) trait AnyChild: Any + Send {
+pub(super) trait AnyChild: Send {
     fn name(&self) -> &str;
     /// Returns `true` if the name is also the id of each instance.
     fn is_named(&self) -> bool;

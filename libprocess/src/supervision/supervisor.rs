@@ -1,6 +1,5 @@
 //! The actor that starts, stops and restarts its children.
 
-mod keyed;
 mod startup;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,19 +42,16 @@ struct Entry {
     deadline: Option<Timer>,
     /// The instance whose exit has not been handled yet.
     instance: Option<Arc<dyn AnyProcess>>,
-    /// The lookups to repeat after that exit.
-    lookups: Vec<keyed::Lookup>,
 }
 
 impl Entry {
     /// Forgets an instance that has exited or has been given up on.
-    fn release_instance(&mut self, cx: &Context<Supervisor>) {
+    fn release_instance(&mut self) {
         self.generation += 1;
         self.instance = None;
         if let Some(deadline) = self.deadline.take() {
             deadline.cancel();
         }
-        self.lookups.drain(..).for_each(|lookup| cx.pid().notify(lookup));
     }
 }
 
@@ -81,6 +77,19 @@ impl Supervisor {
             names: BTreeSet::new(),
             initial_children: Vec::new(),
         }
+    }
+
+    /// Creates a one-for-one supervisor for many unrelated children, which are
+    /// [added at run time](Supervisor::start_child). To start actors on demand, see [`keyed`](crate::keyed).
+    ///
+    /// The [restart intensity](Supervisor::intensity) applies to each child separately. A child that exceeds it
+    /// is removed, without affecting the others. The children [stop concurrently](Supervisor::parallel_shutdown).
+    #[must_use]
+    #[doc(alias("DynamicSupervisor", "simple_one_for_one"))]
+    pub fn keyed() -> Self {
+        let mut supervisor = Self::new(Strategy::OneForOne).parallel_shutdown();
+        supervisor.plan.intensity_per_child = true;
+        supervisor
     }
 
     /// Sets the restart intensity: the supervisor fails if its children together need more than
@@ -180,7 +189,7 @@ impl Supervisor {
     }
 
     /// Returns the children with this name, in the order they were added.
-    fn keys_of(&self, name: &str) -> impl DoubleEndedIterator<Item = Key> {
+    fn keys_of(&self, name: &str) -> impl Iterator<Item = Key> {
         self.names.range((name.to_owned(), Key::MIN)..=(name.to_owned(), Key::MAX)).map(|(_, key)| *key)
     }
 
@@ -190,13 +199,6 @@ impl Supervisor {
         self.plan.end(key);
         self.run(cx);
         true
-    }
-
-    /// Deprecated name of [`Supervisor::stop_child`].
-    #[deprecated(note = "use `stop_child`")]
-    #[doc(hidden)]
-    pub fn end_child(&mut self, cx: &mut Context<Self>, name: &str) -> bool {
-        self.stop_child(cx, name)
     }
 
     /// Returns the names and states of the children, in the order they were added. Permanently stopped
@@ -218,10 +220,7 @@ impl Supervisor {
         let key = add(&mut self.plan, child.name().to_owned(), child.restart(), cx.now());
         child.adopt(cx.node(), Self::on_awaited(cx, key));
         self.names.insert((child.name().to_owned(), key));
-        self.children.insert(
-            key,
-            Entry { child, generation: 0, is_new, deadline: None, instance: None, lookups: Vec::new() },
-        );
+        self.children.insert(key, Entry { child, generation: 0, is_new, deadline: None, instance: None });
     }
 
     /// Performs all effects that are currently due.
@@ -313,7 +312,7 @@ impl Supervisor {
     fn ended(&mut self, cx: &mut Context<Self>, key: Key, generation: u64, exit: &Exit) {
         let Some(entry) = self.current(key, generation) else { return };
         let has_started = entry.start_outcome().is_some_and(|outcome| outcome.is_ok());
-        entry.release_instance(cx);
+        entry.release_instance();
         let child = entry.child.name().to_owned();
         if has_started {
             self.plan.started(key);
@@ -368,7 +367,7 @@ impl Supervisor {
         let Some(entry) = self.current(key, generation) else { return };
         let child = entry.child.name().to_owned();
         warn!(supervisor = %cx.upid(), child, "terminated child did not exit in time; continuing without it");
-        entry.release_instance(cx);
+        entry.release_instance();
         self.plan.ended(key, &Exit::Normal, cx.now());
         self.run(cx);
     }

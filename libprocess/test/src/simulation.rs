@@ -168,21 +168,9 @@ impl Simulation {
         self.world.lock().random_range(range)
     }
 
-    #[deprecated(note = "use `random_range`")]
-    #[doc(hidden)]
-    pub fn draw(&mut self, range: Range<u64>) -> u64 {
-        self.random_range(range)
-    }
-
     /// Returns a random duration in `range`.
     pub fn random_duration(&mut self, range: Range<Duration>) -> Duration {
         self.world.lock().random_duration(&range)
-    }
-
-    #[deprecated(note = "use `random_duration`")]
-    #[doc(hidden)]
-    pub fn draw_duration(&mut self, range: Range<Duration>) -> Duration {
-        self.random_duration(range)
     }
 
     /// Returns a random element, or `None` if `choices` is empty.

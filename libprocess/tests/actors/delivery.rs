@@ -9,8 +9,7 @@ use super::*;
 async fn handles_report_a_terminated_actor() {
     let table = paused().await.1.spawn(Table::default());
     let weak = table.downgrade();
-    #[expect(deprecated, reason = "it must keep working")]
-    let mut service = table.service(Table::insert);
+    let mut service = Recipient::new_async(&table, Table::insert).into_service();
     assert_eq!(
         (table.try_tell(|_, cx| assert!(cx.pid().is_alive())), weak.upgrade()),
         (Ok(()), Some(table.clone()))

@@ -1,9 +1,8 @@
 //! Async handlers, owned tasks, supervision, keyed actors, pools, timeouts, shutdown and delivery.
 
+mod added_children;
 mod delivery;
 mod handlers;
-#[expect(deprecated, reason = "`get_or_start` must keep working")]
-mod keyed;
 mod keyed_shutdown;
 mod on_demand;
 mod saved_state;

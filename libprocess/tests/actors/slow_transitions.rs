@@ -119,13 +119,3 @@ async fn parked_reply_takes_no_time_from_the_stop_hook() {
     assert_eq!(shut_down_feed::<false>().await, 10 * SECOND);
     assert_eq!(shut_down_feed::<true>().await, Duration::ZERO);
 }
-
-#[tokio::test]
-async fn handler_on_dedicated_workers_can_use_a_nested_executor() {
-    let node = Node::builder().local_only().dedicated_workers().start().await.unwrap();
-    let (sender, _receiver) = tokio::sync::mpsc::channel(1000);
-    let sent = node.spawn(Table::default()).ask_async(async move |_, _| {
-        (0..500).filter(|row| futures::FutureExt::now_or_never(sender.send(*row)).is_some()).count()
-    });
-    assert_eq!(sent.await, Ok(500));
-}

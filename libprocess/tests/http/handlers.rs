@@ -16,8 +16,6 @@ impl Process for Responder {
             Response::text(std::thread::current().name().unwrap_or("none"))
         };
         cx.route("where", "", thread);
-        #[allow(deprecated)]
-        cx.route_with(Route::new("quick").quick(), thread);
         cx.route("panic", "", |_, _, _| -> Response { panic!("on purpose") });
     }
 }
@@ -34,12 +32,10 @@ async fn text(node: &Node, path: &str) -> (u16, String) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn routes_run_on_a_worker_even_if_marked_quick() {
+async fn routes_run_on_a_worker() {
     let (node, _teller) = start().await;
-    for path in ["where", "quick"] {
-        let (status, thread) = text(&node, path).await;
-        assert!(status == 200 && thread.starts_with("worker-"), "{path}: {status} {thread}");
-    }
+    let (status, thread) = text(&node, "where").await;
+    assert!(status == 200 && thread.starts_with("worker-"), "{status} {thread}");
     node.shutdown().await;
 }
 

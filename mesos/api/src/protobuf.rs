@@ -145,14 +145,6 @@ pub fn unknown_fields(bytes: &[u8], known: impl Fn(u32) -> bool) -> Vec<u8> {
     unknown
 }
 
-/// Deprecated name of [`unknown_fields`].
-#[deprecated(note = "use `unknown_fields`")]
-#[doc(hidden)]
-#[must_use]
-pub fn fields_beyond(bytes: &[u8], known: impl Fn(u32) -> bool) -> Vec<u8> {
-    unknown_fields(bytes, known)
-}
-
 /// Appends a field that holds a message.
 ///
 /// ```

@@ -124,12 +124,6 @@ pub fn format_approximate(duration: Duration) -> String {
     if rest == 0 { whole } else { format!("{whole} {rest}{smaller}") }
 }
 
-#[deprecated(note = "use `format_approximate`")]
-#[doc(hidden)]
-pub fn rough(duration: Duration) -> String {
-    format_approximate(duration)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

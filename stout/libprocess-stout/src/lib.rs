@@ -56,9 +56,6 @@ mod wire;
 
 pub use backoff::Backoff;
 pub use bytes::{Bytes, ParseBytesError};
-#[allow(deprecated)]
-#[doc(hidden)]
-pub use priority::give_way;
 pub use priority::lower_priority;
 pub use time::Time;
 pub use version::{ParseVersionError, Version};

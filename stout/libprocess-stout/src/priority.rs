@@ -11,9 +11,3 @@ pub fn lower_priority() {
     #[cfg(target_os = "linux")]
     let _ = rustix::process::setpriority_process(None, NICENESS);
 }
-
-#[deprecated(note = "use `lower_priority`")]
-#[doc(hidden)]
-pub fn give_way() {
-    lower_priority();
-}

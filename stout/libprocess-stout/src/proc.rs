@@ -56,13 +56,6 @@ impl Stat {
         matches!(self.state, 'Z' | 'X' | 'x')
     }
 
-    #[deprecated(note = "use `has_exited`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn has_ended(&self) -> bool {
-        self.has_exited()
-    }
-
     /// Parses the contents of `/proc/<pid>/stat`.
     fn parse(line: &str) -> Option<Self> {
         // The name is in parentheses and can contain any character, including parentheses.
@@ -158,13 +151,6 @@ pub fn process_tree(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<
     }
 }
 
-#[deprecated(note = "use `process_tree`")]
-#[doc(hidden)]
-#[must_use]
-pub fn family(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<u32> {
-    process_tree(processes, root, leaders)
-}
-
 /// The result of signaling a process tree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Signalled {
@@ -237,12 +223,6 @@ pub fn signal_tree_among(
         resume(&members);
     }
     Ok(recipients)
-}
-
-#[deprecated(note = "use `signal_process_tree`")]
-#[doc(hidden)]
-pub fn signal_family(root: u32, leaders: &[u32], signal: Signal) -> io::Result<Signalled> {
-    signal_process_tree(root, leaders, signal)
 }
 
 #[cfg(test)]

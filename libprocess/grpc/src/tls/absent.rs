@@ -1,4 +1,4 @@
-//! Replaces the TLS backend in builds with `--cfg libprocess_grpc_no_tls`.
+//! Replaces the TLS backend in builds without the feature `tls`.
 
 use std::convert::Infallible;
 
@@ -7,8 +7,7 @@ use tokio::net::TcpStream;
 use super::Tls;
 use crate::connector::Stream;
 
-const DISABLED: &str =
-    "libprocess-grpc was built without TLS: remove `--cfg libprocess_grpc_no_tls` from RUSTFLAGS";
+const DISABLED: &str = "libprocess-grpc was built without TLS: enable its Cargo feature `tls`";
 
 #[derive(Clone)]
 pub(crate) struct TlsConnector(Infallible);

@@ -132,14 +132,6 @@ impl ClientBuilder {
         self.trust.servers = trusts;
         self
     }
-
-    /// Former name of [`ClientBuilder::tls_from_environment`].
-    #[deprecated(note = "use `tls_from_environment`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn tls_of_environment(self) -> Self {
-        self.tls_from_environment()
-    }
 }
 
 fn https(http: HttpConnector, trust: &Trust) -> Result<HttpsConnector<HttpConnector>, String> {

@@ -55,16 +55,6 @@ fn opt_in_of_a_type_does_not_extend_to_the_actors_that_it_asks() {
 }
 
 #[test]
-fn dedicated_workers_override_the_opt_in_of_a_type() {
-    in_task(2, Node::builder().dedicated_workers(), |pid| async move {
-        let quick = pid.node().spawn(Quick);
-        for _ in 0..100 {
-            assert_eq!(quick.ask(|_, _| is_running()).await, Ok(false));
-        }
-    });
-}
-
-#[test]
 fn handler_that_blocks_a_tokio_thread_stalls_neither_replies_nor_sockets() {
     in_task(2, Node::builder().run_on_caller_thread(), |pid| async move {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

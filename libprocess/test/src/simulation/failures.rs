@@ -143,12 +143,6 @@ impl Simulation {
         running.clock.jump(now, by);
     }
 
-    #[deprecated(note = "use `jump_clock`")]
-    #[doc(hidden)]
-    pub fn leap(&mut self, id: NodeId, by: Duration) {
-        self.jump_clock(id, by);
-    }
-
     /// Sets the latency of a node's [blocking work](libprocess::Node::run_blocking), which is mostly disk
     /// I/O. Each task gets a random latency from the range, and is lost if the node crashes before it
     /// elapses. The default is zero.

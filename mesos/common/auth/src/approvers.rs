@@ -80,13 +80,6 @@ impl Approvers {
         })
     }
 
-    #[deprecated(note = "use `is_equivalent_to`")]
-    #[doc(hidden)]
-    #[must_use]
-    pub fn are_surely(&self, others: &Self) -> bool {
-        self.is_equivalent_to(others)
-    }
-
     /// Returns whether the action is allowed on every object.
     #[must_use]
     pub fn allow_all(&self, action: Action) -> bool {

@@ -85,12 +85,6 @@ impl<T: ?Sized> Extension<T> {
             Err(status) => Err(CallError::new(&self.module, &status)),
         }
     }
-
-    #[deprecated(note = "use `apply_failure_policy`")]
-    #[doc(hidden)]
-    pub fn settle<A: Default>(&self, result: Result<Response<A>, Status>) -> Result<A, String> {
-        self.apply_failure_policy(result)
-    }
 }
 
 impl<T: ?Sized> Clone for Extension<T> {

@@ -112,7 +112,3 @@ pub fn descriptors() -> &'static [u8] {
 pub fn proto_file() -> (&'static str, &'static str) {
     ("mesos/ext/modules/v1/modules.proto", include_str!("../proto/mesos/ext/modules/v1/modules.proto"))
 }
-
-#[deprecated(note = "use `Oversubscription`")]
-#[doc(hidden)]
-pub type Lending = Oversubscription;

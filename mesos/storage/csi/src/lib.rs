@@ -75,9 +75,6 @@ pub use features::Features;
 pub use metrics::Metrics;
 pub use plugin::{Plugin, PluginOptions};
 pub use response::ValidateResponse;
-#[deprecated(note = "use `ValidateResponse`")]
-#[doc(hidden)]
-pub use response::ValidateResponse as Answer;
 pub use retry::Retry;
 pub use tonic::async_trait;
 pub use volumes::{
@@ -85,7 +82,3 @@ pub use volumes::{
     VolumesOptions, boot_id,
 };
 pub use wire::{Service, Version};
-
-#[deprecated(note = "use `MOUNT_TIMEOUT`")]
-#[doc(hidden)]
-pub const MOUNT_MAX: std::time::Duration = MOUNT_TIMEOUT;

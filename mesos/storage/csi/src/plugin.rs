@@ -181,12 +181,6 @@ impl Plugin {
         }
     }
 
-    #[deprecated(note = "use `wait_until_hung`")]
-    #[doc(hidden)]
-    pub async fn hangs(&self, timeout: Duration) {
-        self.wait_until_hung(timeout).await;
-    }
-
     /// Makes a call, retrying according to the [retry policy](PluginOptions::retry).
     ///
     /// # Errors

@@ -35,10 +35,6 @@ impl Retry {
     pub const UNLIMITED: Retry =
         Retry { wait: Duration::from_secs(1), wait_max: Duration::from_mins(10), tries: u32::MAX };
 
-    #[deprecated(note = "use `UNLIMITED`")]
-    #[doc(hidden)]
-    pub const UNTIL_ANSWERED: Retry = Self::UNLIMITED;
-
     /// Returns the delay before the next attempt, given that `tries` attempts were made and the last one
     /// failed with `code`, or `None` if the call should not be retried. `random` is a jitter factor between 0
     /// and 1.

@@ -217,22 +217,10 @@ impl Volumes {
         self.pid.tell(move |process, _cx| process.add(id, volume));
     }
 
-    #[deprecated(note = "use `register`")]
-    #[doc(hidden)]
-    pub fn recall(&self, id: &str, volume: Volume) {
-        self.register(id, volume);
-    }
-
     /// Sets the IDs of the volumes known to exist, whether in use or not. They are never deleted if the
     /// plugin wrongly returns one of them as a new volume.
     pub fn protect(&self, ids: BTreeSet<String>) {
         self.pid.tell(move |process, _cx| process.protect(ids));
-    }
-
-    #[deprecated(note = "use `protect`")]
-    #[doc(hidden)]
-    pub fn spare(&self, ids: BTreeSet<String>) {
-        self.protect(ids);
     }
 
     /// Returns the target path at which a volume is published.

@@ -130,12 +130,6 @@ impl Manager {
         self.handle(request).await.unwrap_or_else(|refused| refused)
     }
 
-    #[deprecated(note = "use `handle_request`")]
-    #[doc(hidden)]
-    pub async fn answer(&self, request: Request) -> Response {
-        self.handle_request(request).await
-    }
-
     async fn handle(&self, request: Request) -> Result<Response, Response> {
         if request.method != Method::POST {
             return Err(Response::method_not_allowed(&["POST"], &request.method));
