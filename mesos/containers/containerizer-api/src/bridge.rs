@@ -5,14 +5,12 @@ use std::fmt;
 use std::net::{IpAddr, Ipv4Addr};
 use std::str::FromStr;
 
+use ipnet::{IpAdd, Ipv4Net};
 use stout::flags::{FilePolicy, FlagValue};
 
 /// The subnet of `--bridge_network`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Bridge {
-    network: Ipv4Addr,
-    prefix_length: u8,
-}
+pub struct Bridge(Ipv4Net);
 
 impl Bridge {
     /// The network's name in a `NetworkInfo`, which is also Marathon's default.
@@ -20,21 +18,17 @@ impl Bridge {
 
     /// Returns the host's address on the bridge.
     pub fn gateway(self) -> Ipv4Addr {
-        Ipv4Addr::from_bits(self.network.to_bits() + 1)
+        self.0.network().saturating_add(1)
     }
 
     /// Returns the name of the bridge device. Agents on one host share a bridge if they have the same subnet.
     pub fn device(self) -> String {
-        format!("mesos-{:08x}", self.network.to_bits())
+        format!("mesos-{:08x}", self.0.network().to_bits())
     }
 
     /// Returns whether an address is in the subnet.
     pub fn contains(self, address: IpAddr) -> bool {
-        matches!(address, IpAddr::V4(address) if address.to_bits() & self.mask() == self.network.to_bits())
-    }
-
-    fn mask(self) -> u32 {
-        u32::MAX << (32 - self.prefix_length)
+        matches!(address, IpAddr::V4(address) if self.0.contains(&address))
     }
 }
 
@@ -63,22 +57,20 @@ impl FromStr for Bridge {
     type Err = BridgeError;
 
     fn from_str(text: &str) -> Result<Self, BridgeError> {
-        let parse = || {
-            let (network, length) = text.trim().split_once('/')?;
-            let prefix_length = length.parse().ok().filter(|length| (8..=29).contains(length))?;
-            let network: Ipv4Addr = network.parse().ok()?;
-            let is_usable = !network.is_loopback() && !network.is_multicast() && network.octets()[0] != 0;
-            is_usable.then_some(Self { network, prefix_length })
-        };
-        let bridge = parse().ok_or(BridgeError::Invalid)?;
-        let first = Self { network: Ipv4Addr::from_bits(bridge.network.to_bits() & bridge.mask()), ..bridge };
-        if first == bridge { Ok(bridge) } else { Err(BridgeError::HostBits(first)) }
+        let subnet: Ipv4Net = text.trim().parse().map_err(|_| BridgeError::Invalid)?;
+        let address = subnet.addr();
+        let is_reserved = address.is_loopback() || address.is_multicast() || address.octets()[0] == 0;
+        if is_reserved || !(8..=29).contains(&subnet.prefix_len()) {
+            return Err(BridgeError::Invalid);
+        }
+        let bridge = Self(subnet.trunc());
+        if address == subnet.network() { Ok(bridge) } else { Err(BridgeError::HostBits(bridge)) }
     }
 }
 
 impl fmt::Display for Bridge {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.network, self.prefix_length)
+        write!(f, "{}", self.0)
     }
 }
 
