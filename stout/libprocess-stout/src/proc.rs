@@ -16,6 +16,7 @@ use std::io;
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use procfs_core::FromRead;
 
 /// The maximum number of scans of `/proc` before a process tree that keeps growing is signaled anyway.
 const FREEZE_PASSES_MAX: usize = 10;
@@ -57,29 +58,23 @@ impl Stat {
     }
 
     /// Parses the contents of `/proc/<pid>/stat`.
-    fn parse(line: &str) -> Option<Self> {
-        // The name is in parentheses and can contain any character, including parentheses.
-        let (head, tail) = line.rsplit_once(')')?;
-        let pid = head.split(' ').next()?.parse().ok()?;
-        let fields: Vec<&str> = tail.split_ascii_whitespace().collect();
-        // proc(5) numbers fields from one, and `tail` starts with the third.
-        let field = |number: usize| fields.get(number.checked_sub(3)?).copied();
-        let number = |field_number: usize| field(field_number)?.parse::<u64>().ok();
-        let id = |field_number: usize| field(field_number)?.parse::<i64>().ok().map(|id| id.max(0) as u32);
-        // The kernel formats the children's times as signed integers.
-        let ticks = |field_number: usize| Some(field(field_number)?.parse::<i64>().ok()?.max(0) as u64);
+    fn parse(line: &[u8]) -> Option<Self> {
+        let stat = procfs_core::process::Stat::from_read(line).ok()?;
+        // A process that is being reaped has -1 as its group and session.
+        let id = |id: i32| id.try_into().unwrap_or(0);
+        let ticks = |ticks: i64| ticks.try_into().unwrap_or(0);
         Some(Self {
-            pid,
-            state: field(3)?.chars().next()?,
-            ppid: id(4)?,
-            group: id(5)?,
-            session: id(6)?,
-            user_ticks: number(14)?,
-            system_ticks: number(15)?,
-            children_ticks: (ticks(16)?, ticks(17)?),
-            threads: id(20)?,
-            start_ticks: number(22)?,
-            resident_pages: ticks(24)?,
+            pid: id(stat.pid),
+            ppid: id(stat.ppid),
+            group: id(stat.pgrp),
+            session: id(stat.session),
+            state: stat.state,
+            user_ticks: stat.utime,
+            system_ticks: stat.stime,
+            children_ticks: (ticks(stat.cutime), ticks(stat.cstime)),
+            threads: stat.num_threads.try_into().unwrap_or(0),
+            start_ticks: stat.starttime,
+            resident_pages: stat.rss,
         })
     }
 }
@@ -92,7 +87,7 @@ impl Stat {
 pub fn stat(pid: u32) -> io::Result<Option<Stat>> {
     let path = format!("/proc/{pid}/stat");
     match fs::read(&path) {
-        Ok(line) => match Stat::parse(&String::from_utf8_lossy(&line)) {
+        Ok(line) => match Stat::parse(&line) {
             Some(stat) => Ok(Some(stat)),
             None => Err(io::Error::new(io::ErrorKind::InvalidData, format!("failed to parse {path}"))),
         },
@@ -232,20 +227,23 @@ mod tests {
 
     use super::*;
 
+    /// The fields after the resident set size.
+    const UNUSED_FIELDS: &str = "1 1 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n";
+
     #[test]
-    fn name_with_parentheses_and_spaces_is_parsed() {
-        let line = "42 (a) b (c)) S 1 40 39 0 -1 4194560 1 2 3 4 50 60 -1 80 20 0 3 0 777 1000 99 1 1";
-        let stat = Stat::parse(line).unwrap();
+    fn name_with_any_bytes_is_parsed() {
+        let line = b"42 (a) b\n\xff (c)) S 1 40 39 0 -1 4194560 1 2 3 4 50 60 -1 80 20 0 3 0 777 1000 99 ";
+        let stat = Stat::parse(&[line, UNUSED_FIELDS.as_bytes()].concat()).unwrap();
         assert_eq!((stat.pid, stat.state, stat.ppid, stat.group, stat.session), (42, 'S', 1, 40, 39));
         assert_eq!((stat.user_ticks, stat.system_ticks, stat.children_ticks), (50, 60, (0, 80)));
         assert_eq!((stat.threads, stat.start_ticks, stat.resident_pages), (3, 777, 99));
-        assert_eq!(Stat::parse("42 (a) S"), None);
-        assert_eq!(Stat::parse(""), None);
+        assert_eq!(Stat::parse(b"42 (a) S"), None);
+        assert_eq!(Stat::parse(b""), None);
     }
 
     fn process(pid: u32, ppid: u32, group: u32, session: u32) -> Stat {
-        let line = format!("{pid} (x) S {ppid} {group} {session} 0 0 0 0 0 0 0 0 0 0 0 0 0 1 0 0 0 0");
-        Stat::parse(&line).unwrap()
+        let line = format!("{pid} (x) S {ppid} {group} {session} 0 0 0 0 0 0 0 0 0 0 0 0 0 1 0 0 0 0 ");
+        Stat::parse((line + UNUSED_FIELDS).as_bytes()).unwrap()
     }
 
     #[test]

@@ -16,6 +16,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use mesos_containerizer_api::Bridge;
+use procfs_core::net::UdpNetEntries;
+use procfs_core::{ExplicitSystemInfo, FromReadSI};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 
@@ -28,8 +30,6 @@ use crate::upstream::Upstream;
 pub const STANDBY_ARGUMENT: &str = "--dns-standby";
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
-/// The remote address of an unconnected socket in `/proc/net/udp`.
-const NO_PEER: &str = "00000000:0000";
 
 /// How to start the standby.
 pub struct Standby {
@@ -139,8 +139,23 @@ fn containers_of_all(subnet: Bridge) -> PathBuf {
 /// Returns the number of UDP sockets that receive queries on an IPv4 address. That of a server which is stopping
 /// has a peer.
 fn count_sockets(address: SocketAddr) -> usize {
-    let SocketAddr::V4(address) = address else { return 0 };
-    let local = format!("{:08X}:{:04X}", u32::from_ne_bytes(address.ip().octets()), address.port());
-    let table = std::fs::read_to_string("/proc/net/udp").unwrap_or_default();
-    table.lines().filter(|line| line.split_whitespace().skip(1).take(2).eq([&local, NO_PEER])).count()
+    // The parser uses only the byte order.
+    let is_little_endian = cfg!(target_endian = "little");
+    let host = ExplicitSystemInfo { boot_time_secs: 0, ticks_per_second: 0, page_size: 0, is_little_endian };
+    let sockets = UdpNetEntries::from_file("/proc/net/udp", &host).into_iter().flat_map(|table| table.0);
+    sockets.filter(|socket| socket.local_address == address && socket.remote_address.port() == 0).count()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn socket_is_counted_until_it_has_a_peer() {
+        let socket = std::net::UdpSocket::bind("127.0.0.1:0").unwrap();
+        let address = socket.local_addr().unwrap();
+        assert_eq!(count_sockets(address), 1);
+        socket.connect(address).unwrap();
+        assert_eq!(count_sockets(address), 0);
+    }
 }

@@ -1,5 +1,6 @@
 //! A QoS controller based on the system load average.
 
+use procfs_core::{FromRead, LoadAverage};
 use tonic::{Request, Response, Status};
 
 use crate::wire::{GetCorrectionsRequest, GetCorrectionsResponse};
@@ -9,10 +10,10 @@ use crate::{ModuleError, QosController};
 /// the Mesos module `org_apache_mesos_LoadQoSController`.
 #[derive(Debug, Clone, Copy)]
 pub struct LoadQosController {
-    five_minutes_max: Option<f64>,
-    fifteen_minutes_max: Option<f64>,
+    five_minutes_max: Option<f32>,
+    fifteen_minutes_max: Option<f32>,
     /// Returns the 5-minute and 15-minute load averages.
-    loads: fn() -> Result<[f64; 2], String>,
+    loads: fn() -> Result<[f32; 2], String>,
 }
 
 impl LoadQosController {
@@ -34,7 +35,7 @@ impl LoadQosController {
                 reason: format!("expected a non-negative number, got '{text}'"),
             };
             let number = |text: &String| {
-                text.parse().ok().filter(|load: &f64| *load >= 0.0).ok_or_else(|| invalid(text))
+                text.parse().ok().filter(|load: &f32| *load >= 0.0).ok_or_else(|| invalid(text))
             };
             text.map(number).transpose()
         };
@@ -58,7 +59,7 @@ impl QosController for LoadQosController {
         request: Request<GetCorrectionsRequest>,
     ) -> Result<Response<GetCorrectionsResponse>, Status> {
         let [five_minutes, fifteen_minutes] = (self.loads)().map_err(Status::unavailable)?;
-        let is_over = |load: f64, max: Option<f64>| max.is_some_and(|max| load > max);
+        let is_over = |load: f32, max: Option<f32>| max.is_some_and(|max| load > max);
         if !is_over(five_minutes, self.five_minutes_max)
             && !is_over(fifteen_minutes, self.fifteen_minutes_max)
         {
@@ -74,14 +75,10 @@ impl QosController for LoadQosController {
     }
 }
 
-fn loads() -> Result<[f64; 2], String> {
-    let text = std::fs::read_to_string("/proc/loadavg")
+fn loads() -> Result<[f32; 2], String> {
+    let load = LoadAverage::from_file("/proc/loadavg")
         .map_err(|error| format!("failed to read the load average from /proc/loadavg: {error}"))?;
-    let mut numbers = text.split_whitespace().skip(1).map_while(|word| word.parse().ok());
-    match (numbers.next(), numbers.next()) {
-        (Some(five), Some(fifteen)) => Ok([five, fifteen]),
-        _ => Err(format!("failed to parse /proc/loadavg: '{}'", text.trim_end())),
-    }
+    Ok([load.five, load.fifteen])
 }
 
 #[cfg(test)]
@@ -92,7 +89,7 @@ mod tests {
 
     async fn killed(
         parameters: &[(&str, &str)],
-        loads: fn() -> Result<[f64; 2], String>,
+        loads: fn() -> Result<[f32; 2], String>,
     ) -> Vec<ContainerId> {
         let parameters: Vec<_> =
             parameters.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();

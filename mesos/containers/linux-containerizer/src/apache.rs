@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use nix::unistd::{SysconfVar, sysconf};
+use procfs_core::{FromRead, Uptime};
 use stout::proc;
 
 use crate::runtime::{ContainerDir, RuntimeDir};
@@ -39,7 +40,7 @@ fn running(pid_file: &Path) -> Option<u32> {
 }
 
 fn age(stat: &proc::Stat) -> Option<Duration> {
-    let uptime: u64 = std::fs::read_to_string("/proc/uptime").ok()?.split('.').next()?.parse().ok()?;
+    let uptime = Uptime::from_file("/proc/uptime").ok()?.uptime_duration().as_secs();
     let ticks_per_second = u64::try_from(sysconf(SysconfVar::CLK_TCK).ok()??).ok()?;
     Some(Duration::from_secs(uptime.saturating_sub(stat.start_ticks.checked_div(ticks_per_second)?)))
 }

@@ -1,6 +1,6 @@
 //! Mount operations in the calling process's mount namespace.
 
-mod table;
+pub(crate) mod table;
 mod tree;
 
 use std::ffi::OsStr;

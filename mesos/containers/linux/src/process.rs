@@ -7,6 +7,8 @@ use std::os::unix::fs::MetadataExt;
 
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
 use nix::unistd::{ForkResult, Gid, Pid, Uid, User};
+use procfs_core::FromRead;
+use procfs_core::process::Stat;
 
 /// The side of a [`fork`] that the caller is on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -88,14 +90,9 @@ impl Title {
     ///
     /// Fails if `/proc` does not report their location.
     pub fn of_last(count: usize) -> io::Result<Self> {
-        /// Index of `arg_start` in proc_pid_stat(5), counted from after the command name. `arg_end` follows
-        /// it.
-        const START: usize = 48 - 3;
         let length: usize = std::env::args_os().rev().take(count).map(|argument| argument.len() + 1).sum();
-        let stat = std::fs::read("/proc/self/stat")?;
-        let fields = String::from_utf8_lossy(stat.rsplit(|byte| *byte == b')').next().unwrap_or_default());
-        let mut bounds = fields.split_whitespace().skip(START).map_while(|bound| bound.parse::<usize>().ok());
-        let bounds = bounds.next().zip(bounds.next());
+        let stat = Stat::from_file("/proc/self/stat").map_err(io::Error::other)?;
+        let bounds = stat.arg_start.zip(stat.arg_end).map(|(start, end)| (start as usize, end as usize));
         let address =
             bounds.and_then(|(start, end)| end.checked_sub(length).filter(|address| *address >= start));
         let address = address

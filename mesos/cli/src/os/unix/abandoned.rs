@@ -32,10 +32,9 @@ fn abandoned(path: &Path) -> Option<File> {
 /// Returns whether the directory contains a mount point or the working directory of a leftover process.
 fn in_use(path: &Path) -> bool {
     let Ok(path) = path.canonicalize() else { return true };
-    let Ok(mounts) = fs::read_to_string("/proc/self/mountinfo") else { return true };
-    let mounted = |line: &str| line.split(' ').nth(4).is_some_and(|at| Path::new(at).starts_with(&path));
+    let Ok(mounts) = mesos_linux::mounts::below(&path) else { return true };
     let Ok(processes) = fs::read_dir("/proc") else { return true };
     let mut directories =
         processes.flatten().filter_map(|entry| fs::read_link(entry.path().join("cwd")).ok());
-    mounts.lines().any(mounted) || directories.any(|cwd: PathBuf| cwd.starts_with(&path))
+    !mounts.is_empty() || directories.any(|cwd: PathBuf| cwd.starts_with(&path))
 }

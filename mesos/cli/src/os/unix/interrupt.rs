@@ -1,6 +1,8 @@
 //! Handling of Ctrl-C and equivalent signals.
 
 use anyhow::Context as _;
+use procfs_core::FromRead;
+use procfs_core::process::Stat;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// A listener for SIGINT, SIGTERM and SIGHUP. Once it is created, these signals no longer terminate the
@@ -38,8 +40,6 @@ impl Interrupts {
 
 /// Returns whether the process was started with SIGHUP ignored.
 fn hangup_is_ignored() -> bool {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let ignored = ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or(0);
+    let ignored = Stat::from_file("/proc/self/stat").map_or(0, |stat| stat.sigignore);
     ignored & (1 << (nix::sys::signal::Signal::SIGHUP as u32 - 1)) != 0
 }

@@ -5,10 +5,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use nix::mount::{MsFlags, mount};
+use procfs_core::{CGroupControllers, FromRead};
 use serde::{Deserialize, Serialize};
 
 use super::Cgroup;
 use crate::KernelError;
+use crate::mounts::table;
 
 /// The extended attributes that systemd 251 and later set on a delegated cgroup.
 const DELEGATED: [&str; 2] = ["trusted.delegate", "user.delegate"];
@@ -46,28 +48,21 @@ impl Hierarchies {
     ///
     /// Fails if `/proc` cannot be read.
     pub fn mounted() -> Result<Self, KernelError> {
-        let path = Path::new("/proc/self/mounts");
-        let text = fs::read_to_string(path).map_err(KernelError::at("read", path))?;
-        Ok(Self::parse(&text))
+        let mounts = fs::read(table::TABLE).map_err(KernelError::at("read", Path::new(table::TABLE)))?;
+        Ok(Self::parse(&mounts))
     }
 
-    fn parse(mounts: &str) -> Self {
+    fn parse(mounts: &[u8]) -> Self {
         let mut found = Self::default();
-        for line in mounts.lines() {
-            let mut fields = line.split(' ').skip(1);
-            let (Some(path), Some(kind), Some(options)) = (fields.next(), fields.next(), fields.next())
-            else {
-                continue;
-            };
-            // The kernel escapes field separators in octal.
-            let path = PathBuf::from(path.replace("\\040", " "));
-            match kind {
+        for mount in table::parse(mounts) {
+            match mount.fs_type.as_str() {
                 "cgroup" => {
-                    for option in options.split(',') {
-                        found.v1.entry(option.to_owned()).or_insert_with(|| path.clone());
+                    for (name, value) in mount.super_options {
+                        let option = value.map(|value| format!("{name}={value}")).unwrap_or(name);
+                        found.v1.entry(option).or_insert_with(|| mount.mount_point.clone());
                     }
                 }
-                "cgroup2" if found.v2.is_none() => found.v2 = Some(path),
+                "cgroup2" if found.v2.is_none() => found.v2 = Some(mount.mount_point),
                 _ => {}
             }
         }
@@ -123,11 +118,8 @@ impl Hierarchies {
 
 /// Returns whether the kernel has the controller and it is enabled.
 fn offered(controller: &str) -> bool {
-    let table = fs::read_to_string("/proc/cgroups").unwrap_or_default();
-    table.lines().any(|line| {
-        let mut fields = line.split_ascii_whitespace();
-        fields.next() == Some(controller) && fields.next_back() == Some("1")
-    })
+    CGroupControllers::from_file("/proc/cgroups")
+        .is_ok_and(|table| table.0.iter().any(|row| row.name == controller && row.enabled))
 }
 
 impl Hierarchy {
@@ -191,14 +183,17 @@ mod tests {
 
     #[test]
     fn controllers_are_found_where_they_are_mounted() {
-        let mounts = "tmpfs /sys/fs/cgroup tmpfs rw 0 0\n\
-                      cgroup /sys/fs/cgroup/cpu,cpuacct cgroup rw,relatime,cpu,cpuacct 0 0\n\
-                      cgroup /a\\040b cgroup rw,memory 0 0\n\
-                      cgroup2 /nowhere/unified cgroup2 rw 0 0\n";
+        let mounts = b"2 1 0:2 / /sys/fs/cgroup rw - tmpfs tmpfs rw\n\
+                       3 2 0:3 / /sys/fs/cgroup/cpu,cpuacct rw,relatime - cgroup cgroup rw,cpu,cpuacct\n\
+                       4 1 0:4 / /a\\040b rw - cgroup cgroup rw,memory\n\
+                       5 1 0:5 / /\xff rw - tmpfs tmpfs rw\n\
+                       6 2 0:6 / /sys/fs/cgroup/systemd rw - cgroup cgroup rw,name=systemd\n\
+                       7 1 0:7 / /nowhere/unified rw - cgroup2 cgroup2 rw\n";
         let found = Hierarchies::parse(mounts);
         let path = |controller| found.find(controller).map(|hierarchy| hierarchy.path);
         assert_eq!(path("cpuacct"), Some("/sys/fs/cgroup/cpu,cpuacct".into()));
         assert_eq!(path("memory"), Some("/a b".into()));
+        assert_eq!(path("name=systemd"), Some("/sys/fs/cgroup/systemd".into()));
         assert_eq!(path("pids"), None);
         assert_eq!(found.unified().unwrap().version, Version::V2);
     }

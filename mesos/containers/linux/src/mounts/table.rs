@@ -2,10 +2,13 @@
 
 use std::ffi::OsString;
 use std::io;
-use std::os::unix::ffi::OsStringExt;
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::path::{Path, PathBuf};
 
+use procfs_core::process::{MountInfo, MountOptFields};
 use rustix::fs::{AtFlags, CWD, FileType, StatxAttributes, StatxFlags, statx};
+
+pub(crate) const TABLE: &str = "/proc/self/mountinfo";
 
 /// Checking this many files takes about as long as reading a short mount table.
 const SCAN_FILES_MAX: usize = 16;
@@ -24,10 +27,8 @@ pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
         path => path?,
     };
-    let table = std::fs::read("/proc/self/mountinfo")?;
-    let points =
-        table.split(|byte| *byte == b'\n').filter_map(|line| line.split(|byte| *byte == b' ').nth(4));
-    Ok(points.map(unescaped).filter(|point| point.starts_with(&directory)).collect())
+    let table = std::fs::read(TABLE)?;
+    Ok(parse(&table).map(|mount| mount.mount_point).filter(|point| point.starts_with(&directory)).collect())
 }
 
 /// Returns whether the tree at `path` has at most `left` files, each known to be neither a mount point nor a
@@ -50,14 +51,29 @@ fn is_small_and_plain(path: &Path, left: &mut usize) -> bool {
 
 /// Returns whether the mount that contains `directory` has shared propagation.
 pub(super) fn is_shared(directory: &Path) -> io::Result<bool> {
-    let (directory, table) = (directory.canonicalize()?, std::fs::read("/proc/self/mountinfo")?);
-    let around = table.split(|byte| *byte == b'\n').filter_map(|line| {
-        let mut fields = line.split(|byte| *byte == b' ').take_while(|field| *field != b"-");
-        let point = fields.nth(4).map(unescaped).filter(|point| directory.starts_with(point))?;
-        Some((point.as_os_str().len(), fields.any(|field| field.starts_with(b"shared:"))))
-    });
+    let (directory, table) = (directory.canonicalize()?, std::fs::read(TABLE)?);
+    let around = parse(&table).filter(|mount| directory.starts_with(&mount.mount_point));
     // If several mounts have the same mount point, the last one is on top.
-    Ok(around.max_by_key(|(length, _)| *length).is_some_and(|(_, is_shared)| is_shared))
+    let nearest = around.max_by_key(|mount| mount.mount_point.as_os_str().len());
+    Ok(nearest.is_some_and(|mount| mount.opt_fields.iter().any(|it| matches!(it, MountOptFields::Shared(_)))))
+}
+
+/// Parses the contents of [`TABLE`], and skips lines that describe no mount.
+pub(crate) fn parse(table: &[u8]) -> impl Iterator<Item = MountInfo> {
+    table.split(|byte| *byte == b'\n').filter_map(|line| {
+        let mount = MountInfo::from_line(&escaped(line)).ok()?;
+        Some(MountInfo { mount_point: unescaped(mount.mount_point.as_os_str().as_bytes()), ..mount })
+    })
+}
+
+/// Escapes the bytes that are not UTF-8, which `procfs-core` does not accept.
+fn escaped(line: &[u8]) -> String {
+    let mut text = String::with_capacity(line.len());
+    for chunk in line.utf8_chunks() {
+        text.push_str(chunk.valid());
+        text.extend(chunk.invalid().iter().map(|byte| format!("\\{byte:03o}")));
+    }
+    text
 }
 
 /// Decodes the three-digit octal escapes that the table uses for spaces, tabs, newlines and backslashes.
@@ -89,6 +105,16 @@ mod tests {
     fn octal_escapes_are_decoded() {
         assert_eq!(unescaped(b"/a\\040b\\134\\"), Path::new("/a b\\\\"));
         assert_eq!(unescaped(b"/plain"), Path::new("/plain"));
+    }
+
+    #[test]
+    fn mount_points_can_have_any_bytes() {
+        let table = b"1 0 0:1 / /a\\040(b)\\012\\134040\r rw shared:1 - tmpfs  rw\n\
+                      no mount\n\
+                      2 1 0:2 /\xfe /\xff\xc3\xa9 rw future:1 - 9p \xfd rw,path=a b\n";
+        let points: Vec<_> =
+            parse(table).map(|mount| mount.mount_point.into_os_string().into_vec()).collect();
+        assert_eq!(points, [&b"/a (b)\n\\040\r"[..], b"/\xff\xc3\xa9"]);
     }
 
     #[test]

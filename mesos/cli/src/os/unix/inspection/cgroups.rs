@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::Context as _;
+use procfs_core::{CGroupControllers, FromRead};
 
 use crate::os::facts::MissingControllers;
 
@@ -21,7 +22,10 @@ pub(crate) fn missing_controllers() -> anyhow::Result<MissingControllers> {
     let Some(root) = read(V2_ROOT)? else {
         // The agent mounts an enabled v1 controller itself.
         let table = read(V1_TABLE)?.unwrap_or_default();
-        let in_kernel = missing(V1_NEEDED, table.lines().filter_map(enabled_controller));
+        let CGroupControllers(rows) = CGroupControllers::from_read(table.as_bytes())
+            .with_context(|| format!("cannot parse {V1_TABLE}"))?;
+        let in_kernel =
+            missing(V1_NEEDED, rows.iter().filter(|row| row.enabled).map(|row| row.name.as_str()));
         return Ok(MissingControllers { in_kernel, in_unit: BTreeSet::new() });
     };
     let in_unit = read(V2_UNIT)?.map(|unit| missing(V2_NEEDED, unit.split_whitespace()));
@@ -29,13 +33,6 @@ pub(crate) fn missing_controllers() -> anyhow::Result<MissingControllers> {
         in_kernel: missing(V2_NEEDED, root.split_whitespace()),
         in_unit: in_unit.unwrap_or_default(),
     })
-}
-
-/// Parses a row of `/proc/cgroups`: the name, the hierarchy, the number of cgroups, and 1 if it is enabled.
-fn enabled_controller(row: &str) -> Option<&str> {
-    let mut fields = row.split_whitespace();
-    let name = fields.next()?;
-    (fields.next_back()? == "1").then_some(name)
 }
 
 fn missing<'a>(needed: &[&'static str], available: impl Iterator<Item = &'a str>) -> BTreeSet<&'static str> {

@@ -6,6 +6,8 @@ use std::{fs, io};
 
 use anyhow::Context as _;
 use mesos_auth::Role;
+use procfs_core::FromRead;
+use procfs_core::process::{LimitValue, Limits};
 
 use crate::aliases;
 use crate::os::facts::DaemonProcess;
@@ -26,7 +28,7 @@ fn daemon(pid: u32) -> Option<DaemonProcess> {
     let directory = PathBuf::from(format!("/proc/{pid}"));
     let arguments = aliases::expand(strings(&directory.join("cmdline"))?);
     let role = role(&arguments)?;
-    let open_files_max = fs::read_to_string(directory.join("limits")).and_then(|it| open_files_max(&it));
+    let open_files_max = open_files_max(&directory);
     if open_files_max.is_err() && !directory.exists() {
         return None;
     }
@@ -87,14 +89,13 @@ fn work_dir_variable(process: &Path) -> Option<String> {
     variables.iter().find_map(|variable| variable.strip_prefix("MESOS_WORK_DIR=")).map(str::to_owned)
 }
 
-/// Parses the soft limit in `/proc/PID/limits`.
-fn open_files_max(limits: &str) -> io::Result<Option<u64>> {
-    let row = limits.lines().find_map(|line| line.strip_prefix("Max open files"));
-    match row.and_then(|row| row.split_whitespace().next()) {
-        Some("unlimited") => Ok(None),
-        Some(number) => number.parse().map(Some).map_err(io::Error::other),
-        None => Err(io::Error::other("the list of limits has no row for open files")),
-    }
+/// Returns the soft limit, if there is one.
+fn open_files_max(process: &Path) -> io::Result<Option<u64>> {
+    let limits = Limits::from_file(process.join("limits")).map_err(io::Error::other)?;
+    Ok(match limits.max_open_files.soft_limit {
+        LimitValue::Unlimited => None,
+        LimitValue::Value(max) => Some(max),
+    })
 }
 
 #[cfg(test)]

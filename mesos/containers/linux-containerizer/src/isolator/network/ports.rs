@@ -10,6 +10,8 @@ use mesos_api::v1::value::{Range, Ranges};
 use mesos_api::v1::{Resource, value};
 use mesos_linux::KernelError;
 use mesos_linux::cgroups::Cgroup;
+use procfs_core::net::{TcpNetEntries, TcpState};
+use procfs_core::{ExplicitSystemInfo, FromReadSI};
 
 use crate::Termination;
 use crate::isolation::{IsolationOptions, PortRange};
@@ -17,9 +19,6 @@ use crate::isolator::container_map::ContainerMap;
 use crate::isolator::{BoxError, Isolator, LimitWatch, Subject};
 use crate::launcher::linux::LinuxLauncher;
 use crate::runtime::Resources;
-
-/// The `TCP_LISTEN` state as shown in `/proc/net/tcp`.
-const TCP_LISTEN: &str = "0A";
 
 struct Ports {
     launcher: Arc<LinuxLauncher>,
@@ -53,13 +52,12 @@ fn contains_port(ranges: &[PortRange], port: u64) -> bool {
 
 /// Parses `/proc/net/tcp` into a map from inode to port for listening sockets.
 fn parse(text: &str) -> BTreeMap<u64, u64> {
-    let socket = |line: &str| {
-        let fields: Vec<&str> = line.split_ascii_whitespace().collect();
-        let (_, port) = fields.get(1)?.rsplit_once(':')?;
-        (*fields.get(3)? == TCP_LISTEN).then_some(())?;
-        Some((fields.get(9)?.parse().ok()?, u64::from_str_radix(port, 16).ok()?))
-    };
-    text.lines().skip(1).filter_map(socket).collect()
+    // The parser uses only the byte order.
+    let is_little_endian = cfg!(target_endian = "little");
+    let host = ExplicitSystemInfo { boot_time_secs: 0, ticks_per_second: 0, page_size: 0, is_little_endian };
+    let sockets = TcpNetEntries::from_read(text.as_bytes(), &host).into_iter().flat_map(|table| table.0);
+    let listening = sockets.filter(|socket| socket.state == TcpState::Listen);
+    listening.map(|socket| (socket.inode, socket.local_address.port().into())).collect()
 }
 
 /// Returns the ports on which the processes of a cgroup and its descendants listen.
