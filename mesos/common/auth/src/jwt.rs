@@ -1,31 +1,29 @@
 //! Bearer authentication with JSON Web Tokens (RFC 7519), signed with HS256.
 
+mod provider;
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::{Duration, SystemTime};
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use futures::future::{BoxFuture, FutureExt, ready};
+use jsonwebtoken::errors::ErrorKind;
+use jsonwebtoken::{Algorithm, DecodingKey, EncodingKey, Header, Validation};
 use libprocess::Failure;
 use libprocess::http::{Authentication, Authenticator, Principal, Request};
-use openssl::error::ErrorStack;
-use openssl::hash::MessageDigest;
-use openssl::pkey::{PKey, Private};
-use openssl::sign::Signer;
-use serde_json::{Map, Value, json};
+pub use provider::install_jwt_provider;
+use serde_json::{Map, Value};
 
-use crate::{Reloading, crypto};
+use crate::Reloading;
 
 /// Issues and verifies `Bearer` tokens. The resulting principal has claims but no name.
 pub struct JwtAuthenticator {
     challenge: String,
-    key: PKey<Private>,
-    /// The key before the last rotation, whose tokens remain valid.
-    previous: Option<PKey<Private>>,
+    signing_key: EncodingKey,
+    /// The current key, and the one before the last rotation, whose tokens remain valid.
+    accepted_keys: Vec<DecodingKey>,
 }
 
 impl JwtAuthenticator {
@@ -34,9 +32,14 @@ impl JwtAuthenticator {
     ///
     /// # Errors
     ///
-    /// Fails if the key is invalid.
-    pub fn new(realm: &str, key: &[u8]) -> Result<Self, ErrorStack> {
-        Ok(Self { challenge: challenge(realm), key: PKey::hmac(key)?, previous: None })
+    /// Fails if the key is empty.
+    pub fn new(realm: &str, key: &[u8]) -> io::Result<Self> {
+        install_jwt_provider();
+        Ok(Self {
+            challenge: challenge(realm),
+            signing_key: EncodingKey::from_secret(key).map_err(empty_key)?,
+            accepted_keys: vec![DecodingKey::from_secret(key).map_err(empty_key)?],
+        })
     }
 
     /// Reads the key at `path`, and the previous one if `PATH.previous` exists.
@@ -45,9 +48,11 @@ impl JwtAuthenticator {
     ///
     /// Fails if a key is unreadable or empty.
     pub fn read(realm: &str, path: &Path) -> io::Result<Self> {
-        let current = Self::new(realm, &std::fs::read(path)?)?;
-        let previous = stout::fs::read_if_exists(path.with_added_extension("previous"))?;
-        Ok(Self { previous: previous.as_deref().map(PKey::hmac).transpose()?, ..current })
+        let mut authenticator = Self::new(realm, &std::fs::read(path)?)?;
+        if let Some(previous) = stout::fs::read_if_exists(path.with_added_extension("previous"))? {
+            authenticator.accepted_keys.push(DecodingKey::from_secret(&previous).map_err(empty_key)?);
+        }
+        Ok(authenticator)
     }
 
     /// Returns an authenticator with the same keys for another realm.
@@ -61,49 +66,40 @@ impl JwtAuthenticator {
     /// # Errors
     ///
     /// Fails if signing fails.
-    pub fn token(&self, claims: &BTreeMap<String, String>) -> Result<String, ErrorStack> {
-        let encode = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
-        let signed = format!("{}.{}", encode(json!({ "alg": "HS256", "typ": "JWT" })), encode(json!(claims)));
-        let signature = URL_SAFE_NO_PAD.encode(Self::sign(&self.key, &signed)?);
-        Ok(format!("{signed}.{signature}"))
-    }
-
-    fn sign(key: &PKey<Private>, text: &str) -> Result<Vec<u8>, ErrorStack> {
-        Signer::new(MessageDigest::sha256(), key)?.sign_oneshot_to_vec(text.as_bytes())
+    pub fn token(&self, claims: &BTreeMap<String, String>) -> io::Result<String> {
+        jsonwebtoken::encode(&Header::new(Algorithm::HS256), claims, &self.signing_key)
+            .map_err(io::Error::other)
     }
 
     /// Verifies a token and returns its claims, or the reason for rejecting it.
-    fn claims(&self, token: &str, now: SystemTime) -> Result<BTreeMap<String, String>, &'static str> {
-        let wrong = "Expected 3 components separated by periods";
-        let (signed, signature) = token.rsplit_once('.').ok_or(wrong)?;
-        let (header, payload) =
-            signed.split_once('.').filter(|(_, payload)| !payload.contains('.')).ok_or(wrong)?;
-        let header = part(header).ok_or("The header is not JSON in base64url")?;
-        if header.get("alg").and_then(Value::as_str) != Some("HS256") {
-            return Err("The algorithm is not HS256");
-        }
-        if header.get("typ").is_some_and(|kind| kind != "JWT") {
+    fn claims(&self, token: &str) -> Result<BTreeMap<String, String>, &'static str> {
+        let header = jsonwebtoken::decode_header(token)
+            .map_err(|_| "Expected 3 components, of which the first is a header with the algorithm HS256")?;
+        if header.typ.is_some_and(|kind| kind != "JWT") {
             return Err("The type is not JWT");
         }
-        if header.contains_key("crit") {
+        if header.crit.is_some() {
             return Err("The header has an unsupported critical extension");
         }
-        let signature = URL_SAFE_NO_PAD.decode(signature).map_err(|_| "The signature is not base64url")?;
-        let signs = |key| Self::sign(key, signed).is_ok_and(|expected| crypto::equal(expected, &signature));
-        if !(signs(&self.key) || self.previous.as_ref().is_some_and(signs)) {
-            return Err("The signature is invalid");
-        }
-        let payload = part(payload).ok_or("The payload is not JSON in base64url")?;
-        if let Some(expiry) = payload.get("exp") {
-            let expiry = expiry.as_f64().ok_or("The expiration time is not a number")?;
-            let now =
-                now.duration_since(SystemTime::UNIX_EPOCH).map_or(0.0, |now: Duration| now.as_secs_f64());
-            if expiry <= now {
-                return Err("The token has expired");
-            }
-        }
+        let mut validation = Validation::new(Algorithm::HS256);
+        // An executor's token has no expiration time. Any other is invalid from that second on.
+        validation.required_spec_claims.clear();
+        validation.leeway = 0;
+        validation.reject_tokens_expiring_in_less_than = 1;
+        validation.validate_aud = false;
         let text = |value: Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-        Ok(payload.into_iter().map(|(name, value)| (name, text(value))).collect())
+        for key in &self.accepted_keys {
+            let decoded = jsonwebtoken::decode::<Map<String, Value>>(token, key, &validation);
+            return match decoded.map_err(jsonwebtoken::errors::Error::into_kind) {
+                Ok(token) => Ok(token.claims.into_iter().map(|(name, value)| (name, text(value))).collect()),
+                Err(ErrorKind::InvalidSignature) => continue,
+                Err(ErrorKind::InvalidAlgorithm) => Err("The algorithm is not HS256"),
+                Err(ErrorKind::ExpiredSignature) => Err("The token has expired"),
+                Err(ErrorKind::InvalidClaimFormat(_)) => Err("The expiration time is not a number"),
+                Err(_) => Err("The payload or the signature is malformed"),
+            };
+        }
+        Err("The signature is invalid")
     }
 
     fn check(&self, request: &Request, challenge: &str) -> Authentication {
@@ -111,7 +107,7 @@ impl JwtAuthenticator {
         let token = token.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
         match token {
             None => Authentication::unauthorized(challenge),
-            Some((_, token)) => match self.claims(token.trim_start(), SystemTime::now()) {
+            Some((_, token)) => match self.claims(token.trim_start()) {
                 Ok(claims) => Authentication::Authenticated(Principal { value: None, claims }),
                 Err(problem) => Authentication::unauthorized(format!(
                     "{challenge}, error=\"invalid_token\", error_description=\"{problem}\"",
@@ -121,8 +117,8 @@ impl JwtAuthenticator {
     }
 }
 
-fn part(encoded: &str) -> Option<Map<String, Value>> {
-    serde_json::from_slice(&URL_SAFE_NO_PAD.decode(encoded).ok()?).ok()
+fn empty_key(_: jsonwebtoken::errors::Error) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidInput, "the key is empty")
 }
 
 impl Authenticator for JwtAuthenticator {
@@ -163,22 +159,57 @@ impl Authenticator for InRealm {
 
 #[cfg(test)]
 mod tests {
+    use base64::Engine as _;
+    use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+
     use super::*;
+
+    /// The expected signatures are from Python's `hmac`.
+    #[test]
+    fn tokens_have_the_format_of_apache_mesos() {
+        let jwt = JwtAuthenticator::new("r", b"key").unwrap();
+        let claims = [("cid", "c"), ("eid", "e"), ("fid", "f")];
+        let claims = BTreeMap::from(claims.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        // Only the order of the header's fields differs.
+        let mesos = "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJjaWQiOiJjIiwiZWlkIjoiZSIsImZpZCI6ImYifQ.\
+                     rjDOGAY304xdK3iKuToYSWTS8VPgp_rmzS_fR5shxxA";
+        let ours = "eyJ0eXAiOiJKV1QiLCJhbGciOiJIUzI1NiJ9.eyJjaWQiOiJjIiwiZWlkIjoiZSIsImZpZCI6ImYifQ.\
+                    g4buy-0eZ70tgN0aodB_jJTGf8N9210W3ecwsX0o6Ho";
+        assert_eq!(jwt.token(&claims).unwrap(), ours);
+        assert_eq!(jwt.claims(mesos), Ok(claims));
+    }
+
+    #[test]
+    fn previous_key_stays_valid_and_no_key_can_be_empty() {
+        let directory = tempfile::tempdir().unwrap();
+        let read = |current: &str, previous: &str| {
+            std::fs::write(directory.path().join("key"), current).unwrap();
+            std::fs::write(directory.path().join("key.previous"), previous).unwrap();
+            JwtAuthenticator::read("r", &directory.path().join("key"))
+        };
+        let token = read("one", "zero").unwrap().token(&BTreeMap::new()).unwrap();
+        assert!(read("two", "one").unwrap().claims(&token).is_ok());
+        assert_eq!(read("three", "two").unwrap().claims(&token), Err("The signature is invalid"));
+        for (current, previous) in [("", "one"), ("two", "")] {
+            assert_eq!(read(current, previous).unwrap_err().to_string(), "the key is empty");
+        }
+    }
 
     #[test]
     fn only_valid_unexpired_tokens_are_accepted() {
         let jwt = JwtAuthenticator::new("r", b"key").unwrap();
-        let now = SystemTime::UNIX_EPOCH + Duration::from_secs(1000);
+        let now = jsonwebtoken::get_current_timestamp();
         let claims = BTreeMap::from([("cid".to_owned(), "c".to_owned()), ("eid".to_owned(), "e".to_owned())]);
         let token = jwt.token(&claims).unwrap();
-        assert_eq!(jwt.claims(&token, now), Ok(claims.clone()));
+        assert_eq!(jwt.claims(&token), Ok(claims.clone()));
         let signed = |header: &str, payload: &str| {
             let signed = format!("{}.{}", URL_SAFE_NO_PAD.encode(header), URL_SAFE_NO_PAD.encode(payload));
-            format!("{signed}.{}", URL_SAFE_NO_PAD.encode(JwtAuthenticator::sign(&jwt.key, &signed).unwrap()))
+            let signature = jsonwebtoken::crypto::sign(signed.as_bytes(), &jwt.signing_key, Algorithm::HS256);
+            format!("{signed}.{}", signature.unwrap())
         };
         let own = "{\"alg\":\"HS256\"}";
-        let read = |token: &str| jwt.claims(token, now);
-        assert_eq!(read(&signed(own, "{\"exp\":1001,\"a\":[1]}")).unwrap()["a"], "[1]");
+        let valid = signed(own, &format!("{{\"exp\":{},\"aud\":\"x\",\"a\":[1]}}", now + 1000));
+        assert_eq!(jwt.claims(&valid).unwrap()["a"], "[1]");
         let other = JwtAuthenticator::new("r", b"other").unwrap().token(&claims).unwrap();
         let unsigned =
             format!("{}.{}.", URL_SAFE_NO_PAD.encode("{\"alg\":\"none\"}"), URL_SAFE_NO_PAD.encode("{}"));
@@ -193,10 +224,10 @@ mod tests {
             (&signed("{\"alg\":\"HS256\",\"typ\":\"JWS\"}", "{}"), "type"),
             (&signed("{\"alg\":\"HS256\",\"crit\":[\"x\"]}", "{}"), "critical"),
             (&signed(own, "1"), "payload"),
-            (&signed(own, "{\"exp\":1000}"), "expired"),
+            (&signed(own, &format!("{{\"exp\":{now}}}")), "expired"),
             (&signed(own, "{\"exp\":\"soon\"}"), "not a number"),
         ] {
-            let problem = read(token).unwrap_err();
+            let problem = jwt.claims(token).unwrap_err();
             assert!(problem.contains(part), "{token}: {problem}");
         }
     }

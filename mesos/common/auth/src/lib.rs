@@ -41,7 +41,7 @@ pub use approvers::Approvers;
 pub use authorizer::{Approver, Authorizer, subject_of};
 pub use bundle::Bundle;
 pub use credentials::{Credential, Credentials, CredentialsError};
-pub use jwt::JwtAuthenticator;
+pub use jwt::{JwtAuthenticator, install_jwt_provider};
 pub use local::LocalAuthorizer;
 pub use masters_key::MastersKey;
 pub use members::{MemberAuthenticator, ON_BEHALF_OF, ON_BEHALF_OF_GROUPS};

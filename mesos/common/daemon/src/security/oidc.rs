@@ -3,7 +3,6 @@
 pub mod client;
 mod keys;
 mod providers;
-mod signatures;
 #[cfg(test)]
 mod tests;
 
@@ -47,7 +46,7 @@ pub fn authenticator(flags: &AccessFlags) -> Result<Option<Arc<dyn Authenticator
             needs: "authenticate_http_readwrite",
         });
     }
-    signatures::install();
+    mesos_auth::install_jwt_provider();
     let with_keys = |settings: Settings| {
         let keys = KeyCache::shared(&settings.issuer, settings.jwks.as_deref()).map_err(AccessError::Oidc)?;
         Ok(Provider { settings, keys })
