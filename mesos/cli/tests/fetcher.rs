@@ -138,7 +138,7 @@ fn serve_with_tls(scratch: &Scratch) -> (Daemon, u16) {
 }
 
 #[test]
-fn certificate_can_name_the_server_only_in_its_common_name() {
+fn certificate_can_have_a_dns_name_for_the_server() {
     let scratch = Scratch::new();
     mesos_testing::make_named_certificate(scratch.path(), "localhost");
     let (_server, port) = serve_with_tls(&scratch);

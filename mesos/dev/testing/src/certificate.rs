@@ -13,15 +13,15 @@ pub fn make_certificate(directory: &Path) {
     make_named_certificate(directory, "test");
 }
 
-/// Like [`make_certificate`], with the given common name. The certificate has no DNS names.
+/// Like [`make_certificate`], for the host `name` as well.
 ///
 /// # Panics
 ///
 /// Panics when `openssl` fails.
-pub fn make_named_certificate(directory: &Path, common_name: &str) {
+pub fn make_named_certificate(directory: &Path, name: &str) {
     let arguments = format!(
         "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -keyout key.pem \
-         -out ca.crt -subj /CN={common_name} -addext subjectAltName=IP:127.0.0.1"
+         -out ca.crt -subj /CN={name} -addext subjectAltName=IP:127.0.0.1,DNS:{name}"
     );
     run("openssl", &arguments.split_whitespace().collect::<Vec<_>>(), directory);
 }

@@ -15,7 +15,7 @@ fixture::tests![
     all_manifest_formats_yield_the_same_image,
     backends_create_root_file_systems_as_root,
     private_registry_requires_credentials_and_a_trusted_certificate,
-    certificate_can_name_the_registry_only_in_its_common_name,
+    certificate_can_have_a_dns_name_for_the_registry,
     mirrors_are_tried_first,
     images_are_loaded_from_a_directory,
     destroying_a_container_fails_its_provisioning,
@@ -175,8 +175,7 @@ fn private_registry_requires_credentials_and_a_trusted_certificate() {
     );
 }
 
-/// Fails with OpenSSL 4.1: see 3rdparty-notes/openssl.md.
-fn certificate_can_name_the_registry_only_in_its_common_name() {
+fn certificate_can_have_a_dns_name_for_the_registry() {
     let Some(shared) = shared() else { return };
     let Some(registry) = Registry::start(Access { tls: true, password: false }) else { return };
     registry.push(&shared.image, "image:1", "v2s2");
