@@ -105,8 +105,8 @@ class MixedCluster(unittest.TestCase):
             ("exit 3010", "exited with status 3010"),
             ({"shell": False, "value": "missing.exe"}, "not found"),
             ({"value": "exit", "user": "root"}, "'command.user' is not supported on Windows"),
-            ({"value": "exit", "uris": [untrusted]}, "certificate verify failed"),
-            ({"value": "exit", "uris": [disallowed]}, "certificate verify failed"),
+            ({"value": "exit", "uris": [untrusted]}, "the request to localhost:"),
+            ({"value": "exit", "uris": [disallowed]}, "the request to localhost:"),
         ]:
             for executor in EXECUTORS:
                 self.assertIn(cause, self.launch(command, executor).expect("TASK_FAILED")["message"])

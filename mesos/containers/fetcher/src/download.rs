@@ -5,20 +5,22 @@ mod ftp;
 mod http;
 mod proxy;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
-use connector::{ConnectError, Connector};
+use connector::Connector;
 use ftp::FtpError;
-use http_body_util::BodyExt;
-use hyper::body::Incoming;
-use hyper::header::LOCATION;
+use futures::TryFutureExt;
+use futures::future::Either;
 use percent_encoding::{CONTROLS, percent_decode_str, percent_encode};
 pub use proxy::Proxies;
+use proxy::Proxy;
+use reqwest::header::LOCATION;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout};
-use url::Url;
+use tower::BoxError;
+use url::{Position, Url};
 
 use crate::FetchPlan;
 use crate::error::ItemError;
@@ -33,14 +35,14 @@ const REDIRECTS_MAX: usize = 50;
 pub(crate) enum DownloadError {
     #[error("invalid {0}: expected [SCHEME://]HOST[:PORT], where SCHEME is one of {schemes}", schemes = proxy::SCHEMES.join(", "))]
     ProxyVariable(String),
+    #[error("the request to {route} failed")]
+    Request { route: String, source: BoxError },
+    #[error("failed to load {}", path.display())]
+    CaFile { path: PathBuf, source: BoxError },
+    #[error("TLS handshake failed")]
+    Handshake(#[source] BoxError),
     #[error(transparent)]
-    Connect(#[from] ConnectError),
-    #[error("the proxy refused to connect to {target}, with status {code}")]
-    Tunnel { target: String, code: u16 },
-    #[error(transparent)]
-    Request(#[from] hyper::http::Error),
-    #[error(transparent)]
-    Http(#[from] hyper::Error),
+    Body(reqwest::Error),
     #[error(transparent)]
     Ftp(#[from] FtpError),
     #[error("the server responded with status {0}, expected 200")]
@@ -51,6 +53,22 @@ pub(crate) enum DownloadError {
     TooManyRedirects,
     #[error("the download stalled for {0:?}")]
     Stalled(Duration),
+}
+
+impl DownloadError {
+    /// Returns a constructor for use with `map_err`.
+    fn request(target: &str, proxy: Option<&Proxy>) -> impl FnOnce(BoxError) -> Self + use<> {
+        let route = match proxy {
+            Some(proxy) => format!("{target} through the proxy {}", server(&proxy.url)),
+            None => target.to_owned(),
+        };
+        move |source| Self::Request { route, source }
+    }
+}
+
+/// Returns the host of a URL, and its port unless that is the default.
+fn server(url: &Url) -> &str {
+    &url[Position::BeforeHost..Position::AfterPort]
 }
 
 /// Downloads a URL to a new file.
@@ -86,16 +104,15 @@ impl Login {
 }
 
 enum Body {
-    Http(Incoming),
+    Http(reqwest::Response),
     Ftp(Box<ftp::Retrieval>),
 }
 
 impl Body {
     async fn chunk(&mut self) -> Result<Option<Bytes>, DownloadError> {
         match self {
-            Self::Http(body) => {
-                let frame = body.frame().await.transpose()?;
-                Ok(frame.map(|frame| frame.into_data().unwrap_or_default()))
+            Self::Http(response) => {
+                response.chunk().await.map_err(|error| DownloadError::Body(error.without_url()))
             }
             Self::Ftp(retrieval) => Ok(retrieval.chunk().await?),
         }
@@ -111,18 +128,23 @@ async fn open(first: &Url, plan: &FetchPlan) -> Result<Body, DownloadError> {
         // Credentials follow a redirect only to the same server.
         let login = Login::of(&url).or_else(|| Login::of(first).filter(|_| url.origin() == first.origin()));
         let proxy = plan.proxies.select(&url)?;
-        let is_http = match url.scheme() {
-            "ftp" => proxy.as_ref().is_some_and(proxy::Proxy::is_http),
-            scheme => scheme != "ftps",
+        // Credentials go in a header. A URL without a host has none to remove.
+        let mut bare = url.clone();
+        let _ = bare.set_username("").and(bare.set_password(None));
+        let request = match (url.scheme(), &proxy) {
+            ("http" | "https", proxy) => Either::Left(http::get(&bare, login, proxy.as_ref(), &plan.options)),
+            ("ftp", Some(proxy)) if proxy.is_http() => {
+                Either::Right(http::get_ftp(&bare, login, proxy, &connector))
+            }
+            (_, proxy) => {
+                let retrieval = ftp::Retrieval::start(&connector, &url, login, proxy.as_ref());
+                return Ok(Body::Ftp(Box::new(unless_stalled(stall_timeout, retrieval).await?)));
+            }
         };
-        if !is_http {
-            let retrieval = ftp::Retrieval::start(&connector, &url, login, proxy.as_ref());
-            return Ok(Body::Ftp(Box::new(unless_stalled(stall_timeout, retrieval).await?)));
-        }
-        let response =
-            unless_stalled(stall_timeout, http::get(&connector, &url, login, proxy.as_ref())).await?;
+        let request = request.map_err(DownloadError::request(server(&url), proxy.as_ref()));
+        let response = unless_stalled(stall_timeout, request).await?;
         url = match (response.status().as_u16(), response.headers().get(LOCATION)) {
-            (200, _) => return Ok(Body::Http(response.into_body())),
+            (200, _) => return Ok(Body::Http(response)),
             (300..400, Some(location)) => redirect(&url, location.as_bytes())?,
             (code, _) => return Err(DownloadError::Status(code)),
         };

@@ -1,15 +1,13 @@
-//! Connections to servers: direct, or through an HTTP or SOCKS proxy, and with or without TLS.
+//! Connections for FTP: direct, or through an HTTP or SOCKS proxy, and with or without TLS.
 
 use std::net::IpAddr;
-use std::path::PathBuf;
 
-use hyper_openssl::client::legacy::HttpsLayer;
-use hyper_util::client::legacy::connect::proxy::{SocksV4, SocksV5};
+use hyper::Uri;
+use hyper_openssl::client::legacy::{HttpsLayer, MaybeHttpsStream};
+use hyper_util::client::legacy::connect::proxy::{SocksV4, SocksV5, Tunnel};
 use hyper_util::client::legacy::connect::{Connected, Connection, HttpConnector};
 use hyper_util::rt::TokioIo;
-use openssl::error::ErrorStack;
-use openssl::ssl::{SslConnector, SslConnectorBuilder, SslMethod, SslVerifyMode};
-use stout::host_check;
+use openssl::ssl::{SslConnector, SslMethod, SslVerifyMode};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::sync::OnceCell;
@@ -19,25 +17,6 @@ use url::Url;
 use super::proxy::Proxy;
 use super::{DownloadError, Login, http};
 use crate::FetchOptions;
-
-/// An error opening a connection.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum ConnectError {
-    #[error("invalid host '{0}'")]
-    Host(String),
-    #[error("cannot connect to {host}:{port}")]
-    Tcp { host: String, port: u16, source: BoxError },
-    #[error("proxy")]
-    HttpProxy(#[source] Box<Self>),
-    #[error("proxy {host}:{port}")]
-    SocksProxy { host: String, port: u16, source: BoxError },
-    #[error(transparent)]
-    TlsSettings(#[from] ErrorStack),
-    #[error("failed to load {}", path.display())]
-    CaFile { path: PathBuf, source: ErrorStack },
-    #[error("TLS handshake failed")]
-    Handshake(#[source] BoxError),
-}
 
 pub(super) trait Duplex: AsyncRead + AsyncWrite + Send + Unpin {}
 
@@ -70,39 +49,54 @@ impl<'a> Connector<'a> {
         port: u16,
         proxy: Option<&Proxy>,
     ) -> Result<(Stream, Option<IpAddr>), DownloadError> {
-        let stream: Stream = match proxy {
-            None => {
-                let stream = tcp(host, port).await?;
+        let connect = async {
+            let target = format!("http://{host}:{port}").parse()?;
+            let Some(proxy) = proxy else {
+                let stream = tcp().call(target).await?.into_inner();
                 let address = stream.peer_addr().ok().map(|address| address.ip());
-                return Ok((Box::new(stream), address));
-            }
-            Some(proxy) if proxy.is_http() => {
-                http::tunnel(self.connect_to_proxy(proxy).await?, proxy, &format!("{host}:{port}")).await?
-            }
-            Some(proxy) => Box::new(socks(proxy, host, port).await?),
+                return Ok((Box::new(stream) as Stream, address));
+            };
+            let stream = if proxy.is_http() {
+                self.tunnel(proxy, target).await?
+            } else {
+                socks(proxy, target).await?
+            };
+            Ok((stream, None))
         };
-        Ok((stream, None))
+        connect.await.map_err(DownloadError::request(&format!("{host}:{port}"), proxy))
     }
 
-    pub(super) async fn connect_to_proxy(&self, proxy: &Proxy) -> Result<Stream, ConnectError> {
-        let with_context = |error| ConnectError::HttpProxy(Box::new(error));
-        let stream = Box::new(tcp(host(&proxy.url), proxy.port).await.map_err(with_context)?);
-        match proxy.url.scheme() {
-            "https" => self.secure(stream, host(&proxy.url)).await.map_err(with_context),
-            _ => Ok(stream),
+    pub(super) async fn connect_to_proxy(
+        &self,
+        proxy: &Proxy,
+    ) -> Result<MaybeHttpsStream<TokioIo<TcpStream>>, BoxError> {
+        if proxy.url.scheme() == "https" {
+            return self.tls().await?.layer(tcp()).call(proxy.uri()?).await;
         }
+        Ok(MaybeHttpsStream::Http(tcp().call(proxy.uri()?).await?))
     }
 
     /// Performs the TLS handshake with `host`. It resumes the previous session with that host, as FTP servers
     /// require of data connections.
-    pub(super) async fn secure(&self, stream: Stream, host: &str) -> Result<Stream, ConnectError> {
-        let create = || async { tls_layer(self.options) };
+    pub(super) async fn secure(&self, stream: Stream, host: &str) -> Result<Stream, DownloadError> {
         let mut stream = Some(TokioIo::new(stream));
         let transport = service_fn(|_| std::future::ready(stream.take().ok_or("the connection is in use")));
-        let mut connector = self.tls.get_or_try_init(create).await?.layer(transport);
-        let uri = format!("https://{host}").parse().map_err(|_| ConnectError::Host(host.to_owned()))?;
-        let secured = connector.call(uri).await.map_err(ConnectError::Handshake)?;
-        Ok(Box::new(TokioIo::new(secured)))
+        let handshake =
+            async { self.tls().await?.layer(transport).call(format!("https://{host}").parse()?).await };
+        Ok(Box::new(TokioIo::new(handshake.await.map_err(DownloadError::Handshake)?)))
+    }
+
+    /// Only for `ftps`, where the client speaks first: `Tunnel` drops data that arrives with the proxy's response.
+    async fn tunnel(&self, proxy: &Proxy, target: Uri) -> Result<Stream, BoxError> {
+        let mut tunnel = Tunnel::new(proxy.uri()?, self.tls().await?.layer(tcp()));
+        if let Some(login) = Login::of(&proxy.url) {
+            tunnel = tunnel.with_auth(http::basic(login)?);
+        }
+        Ok(Box::new(TokioIo::new(tunnel.call(target).await?)))
+    }
+
+    async fn tls(&self) -> Result<&HttpsLayer, BoxError> {
+        self.tls.get_or_try_init(|| async { tls_layer(self.options) }).await
     }
 }
 
@@ -110,50 +104,38 @@ pub(super) fn host(url: &Url) -> &str {
     url.host_str().unwrap_or_default()
 }
 
-fn tls_layer(options: &FetchOptions) -> Result<HttpsLayer, ConnectError> {
-    let mut layer = HttpsLayer::with_connector(tls_settings(options)?)?;
-    layer.set_callback(|session, uri| host_check::configure(session, uri.host().unwrap_or_default()));
-    Ok(layer)
+/// Returns a connector that accepts any scheme.
+fn tcp() -> HttpConnector {
+    let mut connector = HttpConnector::new();
+    connector.enforce_http(false);
+    connector
 }
 
-fn tls_settings(options: &FetchOptions) -> Result<SslConnectorBuilder, ConnectError> {
+fn tls_layer(options: &FetchOptions) -> Result<HttpsLayer, BoxError> {
     let mut builder = SslConnector::builder(SslMethod::tls_client())?;
-    if !options.verify_tls {
+    if options.verify_tls {
+        crate::os::trust_system(&mut builder);
+        if let Some(path) = &options.ca_file {
+            let loaded = builder.set_ca_file(path);
+            loaded.map_err(|error| DownloadError::CaFile { path: path.clone(), source: error.into() })?;
+        }
+    } else {
         builder.set_verify(SslVerifyMode::NONE);
-        return Ok(builder);
     }
-    crate::os::trust_system(&mut builder);
-    if let Some(file) = &options.ca_file {
-        builder.set_ca_file(file).map_err(|source| ConnectError::CaFile { path: file.clone(), source })?;
-    }
-    Ok(builder)
+    Ok(HttpsLayer::with_connector(builder)?)
 }
 
-fn address_uri(host: &str, port: u16) -> Result<hyper::Uri, ConnectError> {
-    format!("http://{host}:{port}").parse().map_err(|_| ConnectError::Host(host.to_owned()))
-}
-
-async fn tcp(host: &str, port: u16) -> Result<TcpStream, ConnectError> {
-    let failed = |source| ConnectError::Tcp { host: host.to_owned(), port, source };
-    let stream = HttpConnector::new().call(address_uri(host, port)?).await;
-    stream.map(TokioIo::into_inner).map_err(|error| failed(error.into()))
-}
-
-async fn socks(proxy: &Proxy, target_host: &str, port: u16) -> Result<TcpStream, ConnectError> {
-    let (address, target) = (address_uri(host(&proxy.url), proxy.port)?, address_uri(target_host, port)?);
+async fn socks(proxy: &Proxy, target: Uri) -> Result<Stream, BoxError> {
     let resolves_locally = matches!(proxy.url.scheme(), "socks4" | "socks5");
     let stream = if proxy.url.scheme().starts_with("socks4") {
-        let mut connector = SocksV4::new(address, HttpConnector::new()).local_dns(resolves_locally);
-        connector.call(target).await.map_err(BoxError::from)
+        SocksV4::new(proxy.uri()?, tcp()).local_dns(resolves_locally).call(target).await?
     } else {
-        let mut connector = SocksV5::new(address, HttpConnector::new()).local_dns(resolves_locally);
+        let mut connector = SocksV5::new(proxy.uri()?, tcp()).local_dns(resolves_locally);
         if let Some(Login { user, password }) = Login::of(&proxy.url) {
             let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
             connector = connector.with_auth(text(&user), text(&password));
         }
-        connector.call(target).await.map_err(BoxError::from)
+        connector.call(target).await?
     };
-    let failed =
-        |source| ConnectError::SocksProxy { host: host(&proxy.url).to_owned(), port: proxy.port, source };
-    stream.map(TokioIo::into_inner).map_err(failed)
+    Ok(Box::new(stream.into_inner()))
 }

@@ -1,72 +1,85 @@
 //! HTTP requests to servers and proxies.
 
+use std::path::Path;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use bytes::Bytes;
-use http_body_util::Empty;
-use hyper::body::Incoming;
 use hyper::client::conn::http1;
-use hyper::header::{ACCEPT, AUTHORIZATION, HOST, HeaderName, PROXY_AUTHORIZATION, USER_AGENT};
-use hyper::http::request::Builder;
-use hyper::{Request, Response};
-use hyper_util::rt::TokioIo;
-use url::{Position, Url};
+use reqwest::header::{ACCEPT, AUTHORIZATION, HOST, HeaderValue, PROXY_AUTHORIZATION, USER_AGENT};
+use reqwest::redirect::Policy;
+use reqwest::{Body, Certificate, Client, Response};
+use tower::BoxError;
+use url::Url;
 
-use super::connector::{Connector, Stream, host};
+use super::connector::Connector;
 use super::proxy::Proxy;
 use super::{DownloadError, Login};
+use crate::FetchOptions;
 
 const PRODUCT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 
-/// Sends a GET request. An HTTP proxy also takes an `ftp` URL.
+/// Sends a GET request, and does not follow a redirect. `url` has no credentials.
 pub(super) async fn get(
-    connector: &Connector<'_>,
     url: &Url,
     login: Option<Login>,
     proxy: Option<&Proxy>,
-) -> Result<Response<Incoming>, DownloadError> {
-    let (authority, path) =
-        (&url[Position::BeforeHost..Position::AfterPort], &url[Position::BeforePath..Position::AfterQuery]);
-    let request = Request::builder().header(HOST, authority).header(ACCEPT, "*/*");
-    let request = authorize(request, AUTHORIZATION, login);
-    if let Some(proxy) = proxy.filter(|proxy| proxy.is_http() && url.scheme() != "https") {
-        let request = authorize(request, PROXY_AUTHORIZATION, Login::of(&proxy.url));
-        let request = request.uri(format!("{}://{authority}{path}", url.scheme()));
-        return send(connector.connect_to_proxy(proxy).await?, request).await;
+    options: &FetchOptions,
+) -> Result<Response, BoxError> {
+    let mut client = Client::builder()
+        .user_agent(PRODUCT)
+        .redirect(Policy::none())
+        .no_proxy()
+        // The stall timeout alone decides when a connection is dead.
+        .tcp_keepalive(None)
+        .tls_danger_accept_invalid_certs(!options.verify_tls)
+        .http1_title_case_headers()
+        .http1_allow_obsolete_multiline_headers_in_responses(true)
+        .http1_allow_spaces_after_header_name_in_responses(true)
+        .http1_ignore_invalid_headers_in_responses(true);
+    if let Some(proxy) = proxy {
+        client = client.proxy(reqwest::Proxy::all(proxy.url.clone()).map_err(reqwest::Error::without_url)?);
     }
-    let port = url.port_or_known_default().unwrap_or_default();
-    let (mut stream, _) = connector.connect(host(url), port, proxy).await?;
-    if url.scheme() == "https" {
-        stream = connector.secure(stream, host(url)).await?;
+    // The task's user needs access to the file only for TLS.
+    let uses_tls = url.scheme() == "https" || proxy.is_some_and(|proxy| proxy.url.scheme() == "https");
+    if let Some(path) = options.ca_file.as_ref().filter(|_| uses_tls && options.verify_tls) {
+        let failed = |source| DownloadError::CaFile { path: path.clone(), source };
+        client = client.tls_certs_merge(certificates(path).map_err(failed)?);
     }
-    send(stream, request.uri(path)).await
+    let mut request = client.build()?.get(url.clone());
+    if let Some(login) = login {
+        request = request.header(AUTHORIZATION, basic(login)?);
+    }
+    Ok(request.send().await.map_err(reqwest::Error::without_url)?)
 }
 
-/// Turns a connection to a proxy into one to `target`.
-pub(super) async fn tunnel(stream: Stream, proxy: &Proxy, target: &str) -> Result<Stream, DownloadError> {
-    let request = Request::connect(target).header(HOST, target);
-    let response = send(stream, authorize(request, PROXY_AUTHORIZATION, Login::of(&proxy.url))).await?;
-    if !response.status().is_success() {
-        return Err(DownloadError::Tunnel { target: target.to_owned(), code: response.status().as_u16() });
+/// Asks an HTTP proxy for an `ftp` URL, which `reqwest` rejects. `url` has no credentials.
+pub(super) async fn get_ftp(
+    url: &Url,
+    login: Option<Login>,
+    proxy: &Proxy,
+    connector: &Connector<'_>,
+) -> Result<Response, BoxError> {
+    let mut request = hyper::Request::get(url.as_str())
+        .header(HOST, url.authority())
+        .header(ACCEPT, "*/*")
+        .header(USER_AGENT, PRODUCT);
+    for (name, login) in [(AUTHORIZATION, login), (PROXY_AUTHORIZATION, Login::of(&proxy.url))] {
+        if let Some(login) = login {
+            request = request.header(name, basic(login)?);
+        }
     }
-    Ok(Box::new(TokioIo::new(hyper::upgrade::on(response).await?)))
-}
-
-fn authorize(request: Builder, header: HeaderName, login: Option<Login>) -> Builder {
-    let Some(Login { user, password }) = login else { return request };
-    request.header(header, format!("Basic {}", STANDARD.encode([user, password].join(&b':'))))
-}
-
-async fn send(stream: Stream, request: Builder) -> Result<Response<Incoming>, DownloadError> {
-    let request = request.header(USER_AGENT, PRODUCT).body(Empty::<Bytes>::new())?;
-    let (mut sender, connection) = http1::Builder::new()
-        .title_case_headers(true)
-        .allow_obsolete_multiline_headers_in_responses(true)
-        .allow_spaces_after_header_name_in_responses(true)
-        .ignore_invalid_headers_in_responses(true)
-        .handshake(TokioIo::new(stream))
-        .await?;
+    let stream = connector.connect_to_proxy(proxy).await?;
+    let (mut sender, connection) = http1::Builder::new().title_case_headers(true).handshake(stream).await?;
     // The task ends when the response is dropped. Its errors also reach the response.
-    tokio::spawn(connection.with_upgrades());
-    Ok(sender.send_request(request).await?)
+    tokio::spawn(connection);
+    Ok(sender.send_request(request.body(Body::default())?).await?.map(Body::wrap).into())
+}
+
+pub(super) fn basic(Login { user, password }: Login) -> Result<HeaderValue, BoxError> {
+    Ok(format!("Basic {}", STANDARD.encode([user, password].join(&b':'))).try_into()?)
+}
+
+fn certificates(path: &Path) -> Result<Vec<Certificate>, BoxError> {
+    let certificates = Certificate::from_pem_bundle(&std::fs::read(path)?)?;
+    if certificates.is_empty() { Err("it contains no PEM certificate".into()) } else { Ok(certificates) }
 }

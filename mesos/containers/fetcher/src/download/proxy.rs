@@ -1,12 +1,15 @@
-//! Proxy selection from the environment variables that curl reads.
+//! Proxy selection from the environment variables that curl reads. `reqwest` knows those for HTTP only.
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::net::IpAddr;
 
-use url::{Host, Url};
+use hyper::Uri;
+use hyper::http::uri::InvalidUri;
+use hyper_util::client::proxy::matcher::Matcher;
+use url::Url;
 
 use super::DownloadError;
+use super::connector::host;
 
 pub(super) const SCHEMES: [&str; 6] = ["http", "https", "socks4", "socks4a", "socks5", "socks5h"];
 
@@ -28,12 +31,16 @@ impl fmt::Debug for Proxies {
 #[derive(Debug, PartialEq)]
 pub(super) struct Proxy {
     pub(super) url: Url,
-    pub(super) port: u16,
 }
 
 impl Proxy {
     pub(super) fn is_http(&self) -> bool {
         self.url.scheme().starts_with("http")
+    }
+
+    /// Returns the URL without its credentials.
+    pub(super) fn uri(&self) -> Result<Uri, InvalidUri> {
+        format!("{}://{}", self.url.scheme(), super::server(&self.url)).parse()
     }
 }
 
@@ -58,7 +65,7 @@ impl Proxies {
     /// Returns the proxy for `target`, or `None` for a direct connection.
     pub(super) fn select(&self, target: &Url) -> Result<Option<Proxy>, DownloadError> {
         let exempt = self.get("no").map_or("", |(_, value)| value);
-        if target.host().is_some_and(|host| is_exempt(exempt, &host)) {
+        if is_exempt(exempt, host(target)) {
             return Ok(None);
         }
         let Some((name, value)) = self.get(target.scheme()).or_else(|| self.get("all")) else {
@@ -66,14 +73,15 @@ impl Proxies {
         };
         let invalid = || DownloadError::ProxyVariable(name.to_owned());
         let (scheme, rest) = value.split_once("://").unwrap_or(("http", value));
-        let url = Url::parse(&format!("{scheme}://{rest}")).map_err(|_| invalid())?;
+        let mut url = Url::parse(&format!("{scheme}://{rest}")).map_err(|_| invalid())?;
         if !SCHEMES.contains(&url.scheme()) || url.host().is_none() {
             return Err(invalid());
         }
         // `Url` omits a port that is the default of its scheme.
         let port = Url::parse(&format!("proxy://{rest}")).map_err(|_| invalid())?.port();
         let port = port.unwrap_or(if url.scheme() == "https" { 443 } else { DEFAULT_PORT });
-        Ok(Some(Proxy { url, port }))
+        url.set_port(Some(port)).map_err(|()| invalid())?;
+        Ok(Some(Proxy { url }))
     }
 
     fn get(&self, prefix: &str) -> Option<(&str, &str)> {
@@ -85,27 +93,10 @@ impl Proxies {
 }
 
 /// Returns whether the value of `no_proxy` matches `host`.
-fn is_exempt(patterns: &str, host: &Host<&str>) -> bool {
-    let matches = |pattern: &str| match host {
-        Host::Domain(name) => {
-            let (name, domain) = (name.trim_end_matches('.'), pattern.trim_matches('.').to_ascii_lowercase());
-            name.strip_suffix(&domain).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
-        }
-        Host::Ipv4(address) => is_in_network((*address).into(), pattern),
-        Host::Ipv6(address) => is_in_network((*address).into(), pattern),
-    };
-    patterns == "*" || patterns.split([',', ' ']).any(matches)
-}
-
-/// Returns whether `network` is `address`, or a CIDR block that contains it.
-fn is_in_network(address: IpAddr, network: &str) -> bool {
-    let (network, prefix) = network.split_once('/').unwrap_or((network, "128"));
-    let (common, width) = match (address, network.parse()) {
-        (IpAddr::V4(a), Ok(IpAddr::V4(b))) => ((a.to_bits() ^ b.to_bits()).leading_zeros(), 32),
-        (IpAddr::V6(a), Ok(IpAddr::V6(b))) => ((a.to_bits() ^ b.to_bits()).leading_zeros(), 128),
-        _ => return false,
-    };
-    prefix.parse().is_ok_and(|prefix: u32| common >= prefix.min(width))
+fn is_exempt(patterns: &str, host: &str) -> bool {
+    // The matcher applies the patterns only if it has a proxy, and only to HTTP.
+    let matcher = Matcher::builder().all("proxy").no(patterns).build_lossy();
+    format!("http://{host}").parse().is_ok_and(|target| matcher.intercept(&target).is_none())
 }
 
 #[cfg(test)]
@@ -115,8 +106,9 @@ mod tests {
     fn select(variables: &str, target: &str) -> Result<Option<String>, DownloadError> {
         let variables = variables.split(';').filter_map(|variable| variable.split_once('='));
         let proxies = Proxies::new(variables.map(|(name, value)| (name.to_owned(), value.to_owned())));
-        let show =
-            |proxy: Proxy| format!("{} {} {}", proxy.url.scheme(), proxy.url.host().unwrap(), proxy.port);
+        let show = |Proxy { url }| {
+            format!("{} {} {}", url.scheme(), host(&url), url.port_or_known_default().unwrap())
+        };
         Ok(proxies.select(&target.parse().unwrap())?.map(show))
     }
 

@@ -5,6 +5,8 @@ mod ftp;
 mod hadoop;
 #[cfg(unix)]
 mod proxies;
+#[cfg(unix)]
+mod tls;
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};

@@ -17,8 +17,11 @@ fn relay(client: &mut TcpStream, mut server: TcpStream) {
 
 /// Starts a proxy that accepts CONNECT from the user `me`.
 pub(super) fn tunneling_proxy() -> SocketAddr {
-    serve_heads(|head, stream| match head.strip_prefix("CONNECT ") {
-        Some(rest) if head.contains("Proxy-Authorization: Basic bWU6c2VjcmV0\r\n") => {
+    let is_login = |(name, value): (&str, &str)| {
+        name.eq_ignore_ascii_case("proxy-authorization") && value == "Basic bWU6c2VjcmV0"
+    };
+    serve_heads(move |head, stream| match head.strip_prefix("CONNECT ") {
+        Some(rest) if head.lines().filter_map(|line| line.split_once(": ")).any(is_login) => {
             let server = TcpStream::connect(rest.split(' ').next().unwrap()).unwrap();
             stream.write_all(b"HTTP/1.0 200 Connection established\r\n\r\n").unwrap();
             relay(stream, server);
@@ -88,5 +91,6 @@ async fn refusal_of_a_tunnel_is_reported() {
     let plan = sandbox.plan(vec![uri("https://files.invalid/f")]);
     let error =
         fetch_with("https_proxy", &format!("me:wrong@{}", tunneling_proxy()), plan).await.unwrap_err();
-    assert!(error.ends_with("the proxy refused to connect to files.invalid:443, with status 407"), "{error}");
+    assert!(error.contains("the request to files.invalid through the proxy 127.0.0.1:"), "{error}");
+    assert!(error.ends_with("proxy authorization required") && !error.contains("wrong"), "{error}");
 }
