@@ -20,8 +20,7 @@ impl AgentProcess {
     fn announcement(&self) -> AgentAnnouncement {
         let flags = &self.setup.flags;
         let settings = Settings {
-            has_task_options: true,
-            has_task_options_2: true,
+            has_extensions: true,
             image_providers: &flags.image_providers,
             isolation: &flags.isolation,
             has_bridge: flags.bridge_network.is_some(),

@@ -19,6 +19,7 @@ mod follow;
 mod leader;
 mod os;
 mod output;
+mod release;
 mod sandbox;
 mod short_id;
 mod stored_login;

@@ -205,7 +205,10 @@ impl Api {
     async fn status(self, request: Request) -> Outcome {
         let name = parameter(&request, "name");
         let status = self.read(&request, VIEW, move |jobs, visible, now| jobs.status(&name, visible, now));
-        respond(&request, status.await?.map(Status::with_released_spec))
+        respond(
+            &request,
+            status.await?.map(|status| Status { full_spec: Some(status.spec.clone()), ..status }),
+        )
     }
 
     async fn history(self, request: Request) -> Outcome {
@@ -320,7 +323,7 @@ impl Api {
         };
         let action = parameter(&request, "action");
         let arguments = Value::Object(serde_json::from_slice(body).map_err(invalid_body)?);
-        let change = serde_json::from_value(json!({ &action: arguments })).map_err(invalid_body)?;
+        let change = Change::from_action(&action, &arguments).map_err(invalid_body)?;
         self.change(&request, parameter(&request, "name"), change, &format!("{action} {arguments}")).await
     }
 

@@ -166,11 +166,6 @@ impl Journal {
         }
     }
 
-    /// Makes the next append a snapshot.
-    pub(crate) fn compact(&mut self) {
-        self.budget = 0;
-    }
-
     /// Drops the entries before a snapshot. The next append reports any failure.
     pub(crate) fn truncate(&self, snapshot: u64) {
         drop(self.writer.truncate(snapshot));

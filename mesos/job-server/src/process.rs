@@ -232,15 +232,11 @@ impl ServerProcess {
             return;
         }
         let began = cx.now();
-        let Output { entry, must_compact, effects, due, changed_jobs, discovery } =
-            leader.scheduler.advance(began);
+        let Output { entry, effects, due, changed_jobs, discovery } = leader.scheduler.advance(began);
         let duration = cx.now().checked_duration_since(began).unwrap_or_default();
         leader.rests_until = cx.now() + (duration * REST_FACTOR).min(REST_MAX);
         leader.changed_jobs.extend(changed_jobs);
         leader.due = due;
-        if must_compact {
-            leader.journal.compact();
-        }
         if entry.is_empty() && leader.waiting.is_empty() {
             leader.publisher.publish(discovery);
             return leader.set_timer(cx);

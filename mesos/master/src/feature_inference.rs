@@ -1,4 +1,4 @@
-//! The features of agents that announce none: those of Apache Mesos, and of the releases up to 0.1.2.
+//! The features of agents that announce none, as those of Apache Mesos.
 //!
 //! The master asks such an agent over HTTP, once for each registration, and only when a client wants to know.
 
@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::Context;
-use libprocess::http::{Client, ClientError, HeaderMap, Method, StatusCode, header};
+use libprocess::http::{Client, ClientError, HeaderMap, Method, StatusCode};
 use mesos_api::v1::AgentId;
 use mesos_cluster::Agent;
 use mesos_task_options::features::{Feature, Settings};
@@ -24,9 +24,6 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const SEARCH_INTERVAL: Duration = Duration::from_millis(200);
 const RETRY_DELAY: Duration = Duration::from_secs(15);
 const FLAGS_BYTES_MAX: usize = 4 << 20;
-
-/// A route that streams its request, and that came with task options.
-const ROUTE_OF_TASK_OPTIONS: &str = "api/ext/v1/storage/import";
 
 /// The results so far, by agent.
 #[derive(Clone, Default)]
@@ -138,16 +135,6 @@ async fn ask(client: Client, agent: String) -> Result<BTreeSet<Feature>, ClientE
     {
         return Ok(Settings::of_flags(&body["flags"]).features());
     }
-    // The master has no credentials for agents. A route that streams its request rejects an encoding before it
-    // authenticates, and no other route responds with this status.
-    let encoded =
-        HeaderMap::from_iter([(header::CONTENT_ENCODING, header::HeaderValue::from_static("gzip"))]);
-    let response =
-        client.request(Method::POST, &format!("{agent}/{ROUTE_OF_TASK_OPTIONS}"), encoded, "-").await?;
-    Ok(match response.status {
-        StatusCode::UNSUPPORTED_MEDIA_TYPE => {
-            [Feature::TaskOptions, Feature::Images, Feature::Mounts, Feature::BridgeNetwork].into()
-        }
-        _ => [Feature::Images, Feature::Mounts].into(),
-    })
+    // The master has no credentials for agents, and assumes the features that it cannot rule out.
+    Ok([Feature::Images, Feature::Mounts].into())
 }

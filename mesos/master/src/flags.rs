@@ -257,7 +257,6 @@ impl Flags {
             max_agent_ping_timeouts: self.max_agent_ping_timeouts,
             max_executors_per_agent: self.max_executors_per_agent,
             require_agent_domain: self.require_agent_domain,
-            checks_hostnames: self.access.is_secure(),
             separates_teams: self.access.is_secure(),
             weights: self
                 .weights()

@@ -42,12 +42,10 @@ pub(crate) struct Doctor {
     pub(crate) json: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum EarlierRelease {
-    #[value(name = "0.1.0")]
-    V0_1_0,
-    #[value(name = "0.1.1")]
-    V0_1_1,
-    #[value(name = "0.1.2")]
-    V0_1_2,
+    #[value(name = "0.1.3")]
+    V0_1_3,
+    #[value(name = "0.1.2", aliases = ["0.1.1", "0.1.0"], hide = true)]
+    Unsupported,
 }

@@ -59,7 +59,7 @@ pub(super) const DOCTOR: &str = "Examples:
   mesos doctor                                       check this machine
   mesos doctor --master 10.0.0.1:5050                check the cluster too
   mesos doctor --master zk://zk1:2181/mesos --agent 10.0.0.7:5051
-  mesos doctor --master 10.0.0.1:5050 --rollback 0.1.2
+  mesos doctor --master 10.0.0.1:5050 --rollback 0.1.3
   mesos doctor --work-dir /srv/mesos --strict --json
 
 Each line is a finding: an error, a check that could not run (unchecked), or a warning. The manual

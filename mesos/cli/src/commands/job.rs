@@ -20,6 +20,8 @@ mod top;
 
 use std::process::ExitCode;
 
+use mesos_jobs::Change;
+
 use super::show;
 use crate::args::job::Job;
 pub(super) use client::Client;
@@ -27,7 +29,6 @@ pub(super) use drain_search::{JobSearch, job_frameworks};
 pub(super) use explain::explain;
 pub(super) use migration::Affected;
 pub(super) use reactivation::Reactivated;
-use rollout::Action;
 
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
     match command {
@@ -45,14 +46,14 @@ pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
         Job::Exec(args) => return exec::exec(args).await,
         Job::Run { job, parameters } => return run::run(&job, parameters).await,
         Job::Endpoints(args) => status::endpoints(&args).await,
-        Job::Scale { job, count } => rollout::change(&job, Action::Scale { count }).await,
-        Job::Restart { job, pull } => rollout::change(&job, Action::Restart { pull }).await,
-        Job::Promote(job) => rollout::change(&job, Action::Promote).await,
+        Job::Scale { job, count } => rollout::change(&job, Change::Scale { count }).await,
+        Job::Restart { job, pull } => rollout::change(&job, Change::Restart { pull }).await,
+        Job::Promote(job) => rollout::change(&job, Change::Promote {}).await,
         Job::Rollback { job, to, change_volumes } => {
-            rollout::change(&job, Action::Rollback { version: to, change_volumes }).await
+            rollout::change(&job, Change::Rollback { version: to, volumes: change_volumes.into() }).await
         }
-        Job::Stop { job, purge } => rollout::change(&job, Action::Stop { purge }).await,
-        Job::Release { job, instance } => rollout::change(&job, Action::Release { instance }).await,
+        Job::Stop { job, purge } => rollout::change(&job, Change::Stop { purge }).await,
+        Job::Release { job, instance } => rollout::change(&job, Change::Release { instance }).await,
         Job::Pin { job, instance, agent } => rollout::pin(&job, instance, &agent).await,
         Job::StopWaiting(args) => status::stop_waiting(&args).await,
         Job::Serve(_) => anyhow::bail!("'serve' must directly follow 'mesos job'"),

@@ -7,7 +7,7 @@ use anyhow::{Result, anyhow};
 use mesos_api::ext::v1::response::list_absent_agents::agent::State;
 use mesos_api::v1::FrameworkId;
 use mesos_api::v1::master::Call;
-use mesos_jobs::view::{BrokenJob, ServerStatus};
+use mesos_jobs::view::BrokenJob;
 use serde::Serialize;
 use serde_json::json;
 use tokio::time::timeout;
@@ -66,11 +66,11 @@ pub(super) async fn problems(args: &Server) -> Result<Vec<u8>> {
 
 async fn of_jobs(args: &Server, frameworks: &BTreeSet<FrameworkId>) -> Result<Vec<Problem>> {
     let client = Client::new(args).await?;
-    let server: ServerStatus = client.get("server").await?;
+    let server = client.server_status().await?;
     let mut problems = Vec::new();
     problems.extend(server.disconnected.map(|cause| Problem::new("job server", "-", "disconnected", &cause)));
     problems.extend(server.waiting.map(|wait| Problem::new("job server", "-", "waiting", &wait.to_string())));
-    for BrokenJob { summary, reason } in client.get_recent::<Vec<_>>("problems").await? {
+    for BrokenJob { summary, reason } in client.broken_jobs().await? {
         problems.push(Problem::new("job", &summary.name, &summary.state.to_string(), &reason));
     }
     // A server that is disconnected may not know its own framework.

@@ -99,6 +99,20 @@ fn other_release_is_reported_despite_the_same_build_date() {
 }
 
 #[test]
+fn release_before_the_previous_one_must_go_through_that() {
+    let Some(sandbox) = Sandbox::new() else { return };
+    let old = || Mock::healthy().with("/metrics", "any", 1);
+    let master = old().with_agents([old(), Mock::healthy()]).serve();
+    let diagnosis = sandbox.check_cluster(&master);
+    diagnosis.assert_codes(&["error release-unsupported", "error release-unsupported"]);
+    for command in [format!("doctor --master {master}"), format!("job list --server {master}")] {
+        let finished = sandbox.shell(&format!("mesos {command} 2>&1"));
+        assert_eq!(finished.stdout.matches("to release 0.1.3 first").count(), 1, "{finished:?}");
+        assert_eq!(finished.code, Some(1));
+    }
+}
+
+#[test]
 fn same_finding_of_many_agents_is_one_line() {
     let Some(sandbox) = Sandbox::new() else { return };
     let low = |_| Mock::healthy().with_metric("process/work_dir_free_bytes", 5_u64 << 30);

@@ -113,31 +113,24 @@ fn api_refuses_an_update_that_no_agent_supports() {
 }
 
 #[test]
-fn doctor_tells_what_a_rollback_would_refuse_until_the_jobs_are_changed() {
+fn doctor_accepts_a_rollback_only_to_the_previous_release() {
     let cluster = Cluster::separate(1, &[], &["--local_volumes"]);
     let shell = Shell::of(&cluster);
     let port = free_port();
     let _server = serve(&shell, port, "");
-    let job = |words: &str| shell.output(&format!("job {words} --server 127.0.0.1:{port}"));
     let codes = |release: &str| {
         let line = format!("doctor --master {} --job-server 127.0.0.1:{port} --json", cluster.master());
         let output = shell.command(&format!("{line} --rollback {release}")).output().unwrap();
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
         let all = report["findings"].as_array().unwrap().iter().map(|it| it["code"].as_str().unwrap());
-        all.filter(|code| code.starts_with("rollback")).map(str::to_owned).collect::<Vec<_>>()
+        all.filter(|code| code.starts_with("release")).map(str::to_owned).collect::<Vec<_>>()
     };
-    shell.output("volumes create orders --size 8MB --role db");
-    write(&shell, "db", &[SERVICE, "role = 'db'\nvolumes = [{ path = 'data', name = 'orders' }]"]);
-    write(&shell, "web", &[SERVICE, "expand = true"]);
-    job("apply db.toml");
-    job("apply web.toml");
-    assert_eq!(codes("0.1.2"), ["rollback-csi-tasks"]);
-    assert_eq!(codes("0.1.1"), ["rollback-csi-tasks", "rollback-job-refused"]);
-
-    job("stop db");
-    write(&shell, "web", &[SERVICE]);
-    job("apply web.toml");
-    until("only a warning", || (codes("0.1.1") == ["rollback-job-history"]).then_some(()));
+    write(&shell, "web", &[SERVICE, "priority = 1"]);
+    shell.output(&format!("job apply web.toml --server 127.0.0.1:{port}"));
+    assert_eq!(codes("0.1.3"), Vec::<String>::new());
+    for release in ["0.1.2", "0.1.1", "0.1.0"] {
+        assert_eq!(codes(release), ["release-unsupported"], "{release}");
+    }
 }
 
 #[test]

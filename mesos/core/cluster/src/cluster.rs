@@ -9,7 +9,6 @@ use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, TaskId};
 use stout::Time;
 
 use crate::agents::agent::Agent;
-use crate::agents::hostnames::HostnameExemptions;
 use crate::agents::registration::Registration;
 use crate::agents::removal::UnreachableTasks;
 use crate::agents::transition::{RemovalQueue, Transition};
@@ -72,7 +71,7 @@ pub struct Cluster {
     pub(crate) volume_claims: ClaimIndex,
     pub(crate) volume_admissions: Admissions,
     pub(crate) unconfirmed_destroys: UnconfirmedDestroys,
-    pub(crate) hostname_exemptions: HostnameExemptions,
+    pub(crate) hostname_exemptions: BTreeMap<AgentId, mesos_api::ext::v1::HostnameExemption>,
     pub(crate) owners: Owners,
     pub(crate) observes_reported_tasks: bool,
 }
@@ -105,7 +104,7 @@ impl Cluster {
             volume_claims: ClaimIndex::default(),
             volume_admissions: Admissions::default(),
             unconfirmed_destroys: UnconfirmedDestroys::default(),
-            hostname_exemptions: HostnameExemptions::default(),
+            hostname_exemptions: BTreeMap::new(),
             owners: Owners::default(),
             observes_reported_tasks: true,
             options,

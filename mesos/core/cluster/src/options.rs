@@ -47,8 +47,6 @@ pub struct Options {
     pub max_agent_ping_timeouts: u32,
     /// `--require_agent_domain`.
     pub require_agent_domain: bool,
-    /// Whether agents must have their hostnames in their certificates, as under the secure profile.
-    pub checks_hostnames: bool,
     /// Whether tasks must own the ports that they map, and burst only within the limits of their quota.
     pub separates_teams: bool,
     /// `--weights`, used only if the registry has no weights.
@@ -81,7 +79,6 @@ impl Options {
             agent_ping_timeout: Duration::from_secs(15),
             max_agent_ping_timeouts: 5,
             require_agent_domain: false,
-            checks_hostnames: false,
             separates_teams: false,
             weights: Vec::new(),
             registry_gc_interval: Duration::from_secs(15 * 60),

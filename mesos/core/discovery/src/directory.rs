@@ -12,7 +12,7 @@ pub struct Instance {
     pub job: String,
     /// The instance's index.
     pub index: u32,
-    /// The Unix user of the job. A job server before release 0.1.3 does not send it.
+    /// The Unix user of the job.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// Its tasks, oldest first.

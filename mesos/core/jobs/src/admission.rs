@@ -154,7 +154,7 @@ impl Scheduler {
             spec.try_templates().map_err(Error::Field)?;
         }
         self.fill_in_users(&mut spec, allowed);
-        // An edition without an effect must neither replace tasks nor make the log unreadable for an earlier release.
+        // An edition without an effect must neither replace tasks nor repeat a run.
         if !spec.has_oci_images() {
             spec.edition = Edition::First;
         }
@@ -170,12 +170,17 @@ impl Scheduler {
             let subject = format!("jobs with user '{}' and role '{}'{image_user}", access.user, access.role);
             return Err(Error::Forbidden { subject, access });
         }
-        if let Some(job) = self.changeable(name, allowed)? {
-            require(
-                job.spec().kind == spec.kind,
-                "kind: cannot be changed; run 'mesos job stop --purge' first",
-            )?;
+        match self.changeable(name, allowed)? {
+            Some(job) => {
+                require(
+                    job.spec().kind == spec.kind,
+                    "kind: cannot be changed; run 'mesos job stop --purge' first",
+                )?;
+                spec.unmask(job.spec())
+            }
+            None => spec.unmask(&Spec::default()),
         }
+        .map_err(Error::Field)?;
         Ok(Arc::new(spec))
     }
 

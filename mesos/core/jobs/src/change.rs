@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use stout::Time;
 
 use crate::admission::Permission;
@@ -87,6 +88,21 @@ impl Change {
     pub fn apply(spec: impl Into<Arc<Spec>>) -> Self {
         Self::Apply { spec: spec.into(), volumes: Volumes::MustStay }
     }
+
+    /// Returns the action and the body of `POST /jobs/NAME/ACTION`, or `None` for a job file, which has its own route.
+    pub fn to_action(&self) -> Option<(String, Value)> {
+        let Value::Object(tagged) = serde_json::to_value(self).ok()? else { return None };
+        tagged.into_iter().next()
+    }
+
+    /// Reverses [`to_action`](Self::to_action).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the action is unknown, or its arguments are invalid.
+    pub fn from_action(action: &str, arguments: &Value) -> Result<Self, serde_json::Error> {
+        serde_json::from_value(json!({ action: arguments }))
+    }
 }
 
 /// Whether a new version may start instances without a local volume that they have.
@@ -162,7 +178,7 @@ impl Scheduler {
         match change {
             Change::Apply { spec: file, volumes } => {
                 job.apply(spec, Tasks::KeepIfSame, now);
-                job.set_keeps_count(file.keep_count);
+                job.record_file(&file);
                 job.allow_volume_change(volumes, now);
             }
             Change::Rollback { version, volumes } => {

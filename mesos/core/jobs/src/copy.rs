@@ -1,4 +1,4 @@
-//! Reads a copy of the log, for `mesos backup restore` and `mesos doctor`.
+//! Reads a copy of the log, for `mesos backup restore`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,14 +18,8 @@ pub struct StoredJob {
     pub spec: Arc<Spec>,
     /// Whether it is stopped, or being removed.
     pub is_stopped: bool,
-    /// The definitions that its tasks and a failed rollout still need, including the current one.
-    pub in_use: Vec<Arc<Spec>>,
-    /// The definitions of the earlier versions, by number.
-    pub history: BTreeMap<u64, Arc<Spec>>,
     /// The hostname of the agent with each instance's local volumes.
     pub volume_hosts: BTreeMap<u32, String>,
-    /// The instances whose volumes also exist on another agent, until the operator selects one.
-    pub undecided_instances: Vec<u32>,
 }
 
 impl State {
@@ -38,10 +32,7 @@ impl State {
                 version: job.header.current.number,
                 spec: Arc::clone(job.spec()),
                 is_stopped: job.header.goal != Goal::Run,
-                in_use: job.header.versions_in_use().map(|version| Arc::clone(&version.spec)).collect(),
-                history: job.header.history.iter().map(|it| (it.number, Arc::clone(&it.spec))).collect(),
                 volume_hosts: pins.map(|(index, pin)| (index, pin.hostname.clone())).collect(),
-                undecided_instances: job.instances_with_duplicates().collect(),
             };
             jobs.insert(job.spec().name.clone(), stored);
         }

@@ -1,4 +1,4 @@
-//! What has recently happened to an instance. An older server drops these, which does no harm.
+//! What has recently happened to an instance.
 
 use serde::{Deserialize, Serialize};
 use stout::Time;

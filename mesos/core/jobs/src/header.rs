@@ -12,7 +12,7 @@ use crate::reused_numbers::NumbersAfterLoss;
 use crate::rollout::{Rollout, RolloutState};
 use crate::run::{Parameters, Run};
 use crate::service::Evidence;
-use crate::spec::{Spec, is_default};
+use crate::spec::{Edition, Spec, is_default};
 
 /// The number of earlier versions that are kept, besides those in use.
 const HISTORY_MAX: usize = 10;
@@ -23,11 +23,10 @@ pub(crate) struct Header {
     pub(crate) current: Version,
     /// The other versions, oldest first.
     pub(crate) history: Vec<Version>,
-    /// In the log only: the part of the history that `downgrade` hides from release 0.1.1.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    /// Only while an entry is read: releases 0.1.2 and 0.1.3 have stored parts of the history in these two fields.
+    #[serde(default, skip_serializing)]
     pub(crate) newer_history: Vec<Version>,
-    /// The same for the part that release 0.1.2 cannot read either.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing)]
     pub(crate) history_of_0_1_3: Vec<Version>,
     pub(crate) goal: Goal,
     /// If the job is stopped: the highest serial number at that time. Only lost entries can have launched a later task.
@@ -119,6 +118,9 @@ pub(crate) struct Version {
     /// Whether its file had `keep_count`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) keeps_count: bool,
+    /// The edition that its file has named. `spec` has only an edition that takes effect.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) file_edition: Edition,
     /// The first revision whose tasks can become those of this one by an edit of their files.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) edit_of: Option<u64>,
@@ -138,6 +140,12 @@ pub(crate) struct Version {
 }
 
 impl Version {
+    /// Returns its definition with the keys of its file that do not distinguish versions.
+    pub(crate) fn as_written(&self) -> Spec {
+        let edition = self.file_edition.max(self.spec.edition);
+        Spec { keep_count: self.keeps_count, edition, ..Spec::clone(&self.spec) }
+    }
+
     /// Identifies it among all versions that a job with this name has had, and reveals nothing of its definition.
     pub(crate) fn stamp(&self) -> String {
         format!("{}@{}", self.number, self.created.unwrap_or(0))
@@ -166,6 +174,14 @@ pub(crate) struct Pull {
 }
 
 impl Header {
+    /// Joins the parts of the history in a header that has been read from the log.
+    pub(crate) fn with_whole_history(mut self) -> Self {
+        self.history.append(&mut self.newer_history);
+        self.history.append(&mut self.history_of_0_1_3);
+        self.history.sort_by_key(|version| version.number);
+        self
+    }
+
     pub(crate) fn author_of_active_change(&self) -> Option<String> {
         self.rollout_author.as_ref().filter(|_| self.rollout.state == RolloutState::InProgress).cloned()
     }

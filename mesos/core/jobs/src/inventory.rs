@@ -53,7 +53,7 @@ pub enum Scope {
 pub struct ClusterView {
     /// The registered agents, and the frameworks and tasks that the scope includes.
     pub state: GetState,
-    /// The features of those agents, and the absent ones. A master before release 0.1.3 does not have it.
+    /// The features of those agents, and the absent ones. Apache Mesos does not have it.
     pub directory: Option<AgentDirectory>,
 }
 
@@ -318,7 +318,7 @@ impl Inventory {
     }
 
     /// Returns whether the features are recent enough for an instance that has been pending since then. An agent may
-    /// have been downgraded, and would ignore task options without an error.
+    /// have been replaced by Apache Mesos, which would ignore task options without an error.
     pub(crate) fn knows_features(&self, spec: &Spec, pending_since: Time, now: Time) -> bool {
         !(spec.needs_task_options() || spec.has_oci_images()) || self.is_current(pending_since, now)
     }
@@ -326,7 +326,7 @@ impl Inventory {
     pub(crate) fn check_features(&self, agent: &str, required: &BTreeSet<Feature>) -> Result<(), Misfit> {
         let Some(all) = self.features.as_ref().filter(|_| !required.is_empty() && !self.is_unsupported())
         else {
-            // An older agent would run the image as root, without an error.
+            // An agent of Apache Mesos would run the image as root, without an error.
             let is_unsafe = required.contains(&Feature::OciProcess);
             return if is_unsafe { Err(Misfit::Feature(Feature::OciProcess)) } else { Ok(()) };
         };
@@ -336,9 +336,7 @@ impl Inventory {
             }
             // The lack of any other feature fails the launch.
             Some(None)
-                if ![Feature::TaskOptions, Feature::TaskOptions2, Feature::OciProcess]
-                    .iter()
-                    .any(|it| required.contains(it)) =>
+                if ![Feature::TaskOptions, Feature::OciProcess].iter().any(|it| required.contains(it)) =>
             {
                 Ok(())
             }

@@ -13,7 +13,6 @@ use crate::instances::Instances;
 use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
-use crate::service::{Confirmation, ReplayedRollout};
 use crate::shortage::Shortage;
 use crate::spec::{Kind, Spec};
 use crate::step::Step;
@@ -48,9 +47,6 @@ pub(crate) struct Job {
     pub(crate) rivals: Vec<(Key, Task)>,
     /// Whether this leader has given up the run numbers that lost entries may have used.
     pub(crate) has_skipped_runs: bool,
-    /// What the log has shown of a rollout of 0.1.2.
-    pub(crate) replayed: ReplayedRollout,
-    pub(crate) confirmation: Confirmation,
 }
 
 /// Which instances a service should have.
@@ -137,7 +133,6 @@ impl Job {
         self.progress = Progress::new(now);
         self.rollout_began = now;
         self.correct_future_times(now);
-        self.store_replayed_evidence();
         for instance in self.instances.values_mut() {
             for task in instance.all_tasks_mut() {
                 task.since = now;

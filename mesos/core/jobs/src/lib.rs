@@ -21,7 +21,7 @@
 //! | `discovery`, `files`, `peers`, `edits` | who learns of a changed endpoint or template |
 //! | `recovery`, `adoption`, `inherited_runs`, `run_numbers`, `reused_numbers`, `rivals`, `duplicate_volumes` | what happens to tasks, runs and volumes that the log does not know |
 //! | `awaited`, `late_agents` | what waits for absent agents after a restore, and what changes when they return |
-//! | `purged`, `downgrade` | what the log keeps of removed jobs and earlier versions |
+//! | `purged` | what the log keeps of removed jobs |
 //!
 //! ```
 //! use mesos_jobs::{Change, Scheduler, Spec, State};
@@ -52,7 +52,6 @@ mod change;
 mod copy;
 mod digests;
 mod discovery;
-mod downgrade;
 mod drain_lock;
 mod duplicate_volumes;
 mod edits;
@@ -119,7 +118,6 @@ pub use capacity::Capacity;
 pub use change::{Change, Volumes};
 pub use copy::StoredJob;
 pub use discovery::Discovery;
-pub use downgrade::Release;
 pub use error::{Error, ErrorCode};
 pub use inventory::{ClusterView, InventoryError, Scope};
 pub use mesos_discovery::FRAMEWORK_LABEL;

@@ -1,8 +1,8 @@
 //! Moves the instances of a service off their agents, and records which have not arrived.
 //!
 //! A task can leave its agent before its successor is ready, so an empty agent does not prove that a move has succeeded.
-//! Without `update.stop_first`, release 0.1.2 took it as proof. A drain of such a job therefore waits only where that
-//! result is wrong, and never for a job that was already broken.
+//! Without `update.stop_first`, a drain waits only if the move leaves an instance down, and never for a job that was
+//! already broken.
 
 use std::time::Duration;
 

@@ -22,7 +22,6 @@ use crate::adoption::Found;
 use crate::inventory::{ClusterView, InventoryError, Scope};
 use crate::run::time_of;
 use crate::scheduler::Scheduler;
-use crate::service::Listing;
 use crate::state::Identity;
 use crate::task::{Presence, TaskName};
 use crate::update::Verdict;
@@ -105,9 +104,6 @@ impl Scheduler {
                 self.forget_destroyed_volumes(sent.at);
                 let frameworks = get_frameworks.unwrap_or_default().frameworks;
                 let tasks = all_tasks(get_tasks.unwrap_or_default());
-                if sent.scope == Scope::Everything {
-                    self.review_rollouts_of_0_1_2(&tasks, now);
-                }
                 match sent.scope {
                     Scope::Agents if self.has_news_for_wait(now) || self.has_news_of_given_up_agents() => {
                         self.inventory.want(Scope::Everything);
@@ -156,15 +152,6 @@ impl Scheduler {
         match sent.scope {
             Scope::Agents => self.agenda.wake_for_agents(now),
             Scope::TaskIds | Scope::Everything => self.agenda.wake_all(now),
-        }
-    }
-
-    fn review_rollouts_of_0_1_2(&mut self, tasks: &[v1::Task], now: Time) {
-        let identity = &self.state.identity;
-        let own = tasks.iter().filter(|task| identity.owns(task));
-        let listing = Listing { tasks: own.collect(), last_serial: identity.launches };
-        for (name, job) in self.state.jobs.iter_mut().filter(|(_, job)| job.needs_listed_tasks()) {
-            job.review_listed_tasks(name, &listing, now);
         }
     }
 

@@ -11,7 +11,7 @@ use crate::header::Goal;
 use crate::instance::Outcome;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::service::{Confirmation, Evidence, ReplayedRollout};
+use crate::service::Evidence;
 use crate::step::Step;
 use crate::task::Task;
 
@@ -116,8 +116,6 @@ enum Failure {
     TooManyFailedTasks,
     NoProgress,
     NoAgentLeft,
-    /// The tasks have not confirmed a provisional success.
-    NoTaskWorks,
 }
 
 impl Job {
@@ -149,8 +147,6 @@ impl Job {
     fn start_over(&mut self, now: Time) {
         self.progress = Progress::new(now);
         self.header.edit().evidence = Evidence::None;
-        self.replayed = ReplayedRollout::default();
-        self.confirmation = Confirmation::NotDue;
         self.shortage.clear();
         let is_service = self.is_service();
         if is_service {
@@ -238,25 +234,6 @@ impl Job {
         }
     }
 
-    /// Fails a rollout that has succeeded, and leaves its tasks as they are.
-    pub(crate) fn revoke_success(&mut self, inventory: &Inventory, step: &mut Step) {
-        let mut error = self.describe_failure(Failure::NoTaskWorks, inventory, step);
-        if self.header.last_stable().is_some() {
-            error +=
-                &format!("; to restore the earlier version, run 'mesos job rollback {}'", self.spec().name);
-        }
-        self.set_rollout(RolloutState::Failed, Some(error), step);
-    }
-
-    /// Undoes [`Self::revoke_success`]. The version does not become stable, just as if its success had stood.
-    pub(crate) fn reinstate_success(&mut self, step: &mut Step) {
-        self.set_rollout(RolloutState::Succeeded, None, step);
-        let current = &mut self.header.edit().current;
-        current.is_stable = false;
-        current.failure = None;
-        step.repeat();
-    }
-
     fn fail_rollout(&mut self, failure: Failure, inventory: &Inventory, step: &mut Step) {
         let error = self.describe_failure(failure, inventory, step);
         if let Some(cause) = &self.header.rollback_cause {
@@ -297,10 +274,6 @@ impl Job {
                 });
                 ("has no healthy task, and no active agent is left".to_owned(), Some(cause))
             }
-            Failure::NoTaskWorks => {
-                let cause = self.describe_last_failure().or_else(|| self.first_unready_instance());
-                ("has no task that stays healthy".to_owned(), cause)
-            }
             Failure::NoProgress => {
                 let timeout = stout::duration::format(self.spec().update.timeout.0);
                 let disconnected = (!step.is_subscribed).then(|| "not connected to the master".to_owned());
@@ -318,12 +291,6 @@ impl Job {
             Some(cause) => format!("version {number} {problem}: {cause}"),
             None => format!("version {number} {problem}"),
         }
-    }
-
-    fn describe_last_failure(&self) -> Option<String> {
-        let (key, instance) = self.wanted().find(|(_, instance)| instance.failures > 0)?;
-        let exit = instance.last_exit.as_ref()?;
-        Some(format!("the last failure of instance {} was: {}", key.index, exit.message))
     }
 
     fn describe_blocked_turn(&self) -> Option<String> {

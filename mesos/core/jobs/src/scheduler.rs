@@ -97,8 +97,6 @@ pub enum Effect {
 pub struct Output {
     /// Append this before any effect. It is never empty if there are effects, so a deposed leader cannot act.
     pub entry: Entry,
-    /// Whether to append a [`snapshot`](Scheduler::snapshot) instead, and to truncate the log before it.
-    pub must_compact: bool,
     /// The effects, in order.
     pub effects: Vec<Effect>,
     /// When to advance again if nothing happens.
@@ -175,8 +173,6 @@ pub struct Scheduler {
     pub(crate) agents_with_dead_ports: BTreeSet<String>,
     /// Collects the effects of events until the next step.
     pub(crate) step: Step,
-    /// Whether the replayed log must be replaced by a snapshot.
-    must_compact: bool,
     offers: Vec<Offer>,
     /// The agents that have been offered during this subscription.
     offered_agents: BTreeSet<AgentId>,
@@ -205,10 +201,8 @@ impl Scheduler {
         }
         let mut inventory = Inventory::default();
         let is_waiting = state.identity.wait.is_some();
-        let needs_details = state.identity.may_be_behind()
-            || is_waiting
-            || state.identity.late_predecessor.is_some()
-            || state.jobs.values().any(Job::needs_listed_tasks);
+        let needs_details =
+            state.identity.may_be_behind() || is_waiting || state.identity.late_predecessor.is_some();
         inventory.want(if needs_details { Scope::Everything } else { Scope::TaskIds });
         if state.identity.inherited_until > 0 {
             inventory.mark_log_incomplete();
@@ -218,7 +212,6 @@ impl Scheduler {
         let mut purged = Purged::default();
         purged.watched_since = state.jobs.values().any(Job::is_purged_with_volumes).then_some(now);
         Self {
-            must_compact: state.take_superseded_records(),
             awaited: Awaited::default(),
             purged,
             volume_watch,
@@ -426,14 +419,13 @@ impl Scheduler {
         }
 
         let discovery = self.discovery(&entry);
-        let must_compact = self.state.newer_records.are_superseded_by(&entry) | take(&mut self.must_compact);
         let has_new_identity = self.state.identity != self.logged_identity;
-        if has_new_identity || !entry.is_empty() || !step.effects.is_empty() || must_compact {
+        if has_new_identity || !entry.is_empty() || !step.effects.is_empty() {
             self.logged_identity.clone_from(&self.state.identity);
             entry.0.push(Record::Identity(self.state.identity.clone()));
         }
         let due = step.due.min(self.agenda.earliest());
-        Output { entry, must_compact, effects: step.effects, due, changed_jobs: advanced, discovery }
+        Output { entry, effects: step.effects, due, changed_jobs: advanced, discovery }
     }
 
     /// Without jobs, a master that is absent, or that has rejected the subscription, is of no concern.

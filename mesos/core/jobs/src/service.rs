@@ -4,11 +4,8 @@
 //! `stop_first` has the one other case.
 
 mod evidence;
-mod listed_evidence;
 mod observation;
 mod pass;
-mod provisional;
-mod replayed_evidence;
 mod unreported;
 
 use std::time::Duration;
@@ -22,10 +19,7 @@ use crate::rollout::RolloutState;
 use crate::spec::Kind;
 use crate::step::Step;
 pub(crate) use evidence::Evidence;
-pub(crate) use listed_evidence::Listing;
 use pass::{Decision, Pass, Passes, Stage};
-pub(crate) use provisional::Confirmation;
-pub(crate) use replayed_evidence::ReplayedRollout;
 
 /// How long a task must be healthy for earlier failures to be forgotten.
 const RECOVERY_TIME: Duration = Duration::from_secs(60);
@@ -52,9 +46,6 @@ impl Job {
             self.add_instances(0, self.count());
             true
         };
-        if has_all_instances {
-            self.resume_turns_of_0_1_2();
-        }
         if !self.spec().files.is_empty() || !self.header.history.is_empty() {
             self.replace_tasks_with_outdated_files(step);
             self.confirm_edits(step);
@@ -93,7 +84,6 @@ impl Job {
         }
         self.finish_moves(inventory, step);
         self.forget_old_failures(&passes, step);
-        self.review_provisional_success(pass, inventory, step);
         if self.header.canaries.is_some() && self.count() > 0 {
             if self.updated().all(|(_, it)| pass.has_current_task_that_served(it, pass.observation)) {
                 self.accept_canaries(step);

@@ -6,7 +6,6 @@ use std::ops::RangeInclusive;
 use serde::{Deserialize, Serialize};
 
 use crate::awaited::StoredWait;
-use crate::downgrade::NewerRecords;
 use crate::header::Header;
 use crate::instance::{Instance, Key};
 use crate::job::Job;
@@ -18,7 +17,6 @@ use crate::tracked::Tracked;
 pub struct State {
     pub(crate) identity: Identity,
     pub(crate) jobs: BTreeMap<String, Job>,
-    pub(crate) newer_records: NewerRecords,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,7 +49,7 @@ pub(crate) struct Identity {
     /// framework, of a lost log.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) given_up_agents: BTreeSet<String>,
-    /// Equals `inherited_until` once every inherited task and volume has a job again. Release 0.1.2 drops it.
+    /// Equals `inherited_until` once every inherited task and volume has a job again.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) claimed_until: u64,
 }
@@ -119,7 +117,7 @@ impl Entry {
     /// Adds the parts of a job that differ from the log.
     pub(crate) fn add_changes(&mut self, name: &str, job: &mut Job) {
         if job.header.take_change() {
-            self.0.push(Record::Job(name.to_owned(), job.header.to_stored()));
+            self.0.push(Record::Job(name.to_owned(), Box::new(Header::clone(&job.header))));
         }
         let instances = job.instances.take_changes();
         if !instances.is_empty() {
@@ -136,26 +134,15 @@ impl State {
     /// Fails if it has an unknown format.
     pub fn replay(&mut self, entry: &[u8]) -> Result<(), serde_json::Error> {
         let records: Vec<Record> = serde_json::from_slice(entry)?;
-        let is_snapshot = matches!(records.first(), Some(Record::Reset));
         for record in records {
             match record {
-                // The entries before a snapshot remain until the log is truncated.
-                Record::Reset => {
-                    *self = Self { newer_records: std::mem::take(&mut self.newer_records), ..Self::default() }
-                }
+                Record::Reset => *self = Self::default(),
                 Record::Identity(identity) => self.identity = identity,
                 Record::Job(name, header) => {
-                    self.newer_records.note(&name, &header);
-                    let header = Header::from_stored(*header);
-                    let job = self.jobs.entry(name).or_default();
-                    job.note_replayed_header(&header, is_snapshot);
-                    job.header = Tracked::new(header);
+                    self.jobs.entry(name).or_default().header = Tracked::new(header.with_whole_history());
                 }
                 Record::Instances(name, changes) => {
-                    let job = self.jobs.entry(name).or_default();
-                    job.note_replayed_tasks(&changes);
-                    job.instances.replay(changes);
-                    job.note_replayed_instances();
+                    self.jobs.entry(name).or_default().instances.replay(changes)
                 }
                 Record::Removed(name) => {
                     self.jobs.remove(&name);
@@ -180,7 +167,7 @@ impl State {
         for (name, job) in &self.jobs {
             let instances =
                 job.instances.iter().map(|(key, instance)| (*key, Some(instance.clone()))).collect();
-            records.push(Record::Job(name.clone(), job.header.to_stored()));
+            records.push(Record::Job(name.clone(), Box::new(Header::clone(&job.header))));
             records.push(Record::Instances(name.clone(), instances));
         }
         Entry(records)

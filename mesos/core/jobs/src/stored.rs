@@ -198,7 +198,7 @@ struct File {
     literal: bool,
     #[serde(default, skip_serializing_if = "is_default")]
     mode: Option<Mode>,
-    /// Makes release 0.1.2 refuse a template that it cannot parse.
+    /// Derived from the template. It is part of the fingerprint in the labels of running tasks.
     #[serde(default, skip_serializing_if = "is_default")]
     has_newer_syntax: bool,
 }

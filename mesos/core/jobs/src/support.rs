@@ -16,7 +16,8 @@ impl Spec {
             |volume: &Volume| volume.read_only || matches!(volume.source, Source::HostPath { .. });
         let is_required = |feature: &Feature| match feature {
             Feature::TaskOptions => self.needs_task_options(),
-            Feature::TaskOptions2 => !self.executor_keys_of_0_1_3().is_empty(),
+            // An agent announces it together with `TaskOptions`.
+            Feature::TaskOptions2 => false,
             Feature::Images => self.images().next().is_some(),
             Feature::OciProcess => self.has_oci_images(),
             // Image support includes them.

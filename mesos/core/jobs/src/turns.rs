@@ -112,25 +112,6 @@ impl Job {
         }
     }
 
-    /// Begins the turn of each instance whose old task a server of 0.1.2 has stopped. That release stores no turns.
-    pub(crate) fn resume_turns_of_0_1_2(&mut self) {
-        let header = &self.header;
-        if header.current.created.is_some()
-            || !header.rollout.state.is_active()
-            || header.fallback().is_none()
-        {
-            return;
-        }
-        let is_vacating = |it: &Instance| {
-            let has_old_task = it.tasks.iter().any(|task| task.revision != header.current.revision);
-            has_old_task && !it.has_running_task() && !it.is_updating
-        };
-        let keys: Vec<_> = self.updated().filter(|(_, it)| is_vacating(it)).map(|(key, _)| key).collect();
-        for key in keys {
-            self.instances.get_or_add(key).begin_turn();
-        }
-    }
-
     /// Prepares the turns for another version. Only an instance without a healthy task keeps its turn.
     pub(crate) fn restart_turns(&mut self, now: Time) {
         // A task whose state is unknown is not stopped, but must not keep the others from regaining their quorum.

@@ -63,7 +63,9 @@ impl Job {
     }
 
     pub(crate) fn roll_back(&mut self, number: Option<u64>, spec: Arc<Spec>, now: Time) -> Result<(), Error> {
-        let Version { revision, keeps_count, .. } = *self.rollback_target(number)?;
+        let target = self.rollback_target(number)?;
+        let revision = target.revision;
+        let file = target.as_written();
         let is_promoted = !self.header.unpromoted_revisions().contains(&revision);
         let tasks = match self.version_before_update() {
             Some(before) if before.revision == revision => Tasks::Return { revision },
@@ -71,16 +73,20 @@ impl Job {
         };
         let tried_revision = self.header.canaries.map(|_| self.header.current.revision);
         self.apply(spec, tasks, now);
-        self.set_keeps_count(keeps_count);
+        self.record_file(&file);
         if is_promoted && tried_revision != Some(self.header.current.revision) {
             self.header.edit().canaries = None;
         }
         Ok(())
     }
 
-    pub(crate) fn set_keeps_count(&mut self, keeps_count: bool) {
-        if self.header.current.keeps_count != keeps_count {
-            self.header.edit().current.keeps_count = keeps_count;
+    /// Stores the keys that [`Version::as_written`] adds to the current definition.
+    pub(crate) fn record_file(&mut self, file: &Spec) {
+        let current = &self.header.current;
+        if current.keeps_count != file.keep_count || current.file_edition != file.edition {
+            let current = &mut self.header.edit().current;
+            current.keeps_count = file.keep_count;
+            current.file_edition = file.edition;
         }
     }
 
@@ -198,6 +204,7 @@ impl Job {
             is_unproven: same.is_none_or(|version| version.is_unproven),
             is_unpromoted: false,
             keeps_count: self.header.current.keeps_count,
+            file_edition: self.header.current.file_edition,
             edit_of: same.map_or(edited.map(Version::lineage), |version| version.edit_of),
             created: None,
             author: None,

@@ -1,4 +1,4 @@
-//! The responses of the HTTP API. A field with a default is missing in the responses of older servers.
+//! The responses of the HTTP API.
 
 mod drain;
 mod explanation;
@@ -42,13 +42,10 @@ pub struct Summary {
     /// The time of the next run, in seconds since the epoch.
     pub next_run: Option<i64>,
     /// The number of instances that wait for an offer.
-    #[serde(default)]
     pub pending: usize,
     /// The run that most recently succeeded or failed.
-    #[serde(default)]
     pub last_result: Option<Run>,
     /// When a run last succeeded, in seconds since the epoch.
-    #[serde(default)]
     pub last_success: Option<i64>,
 }
 
@@ -142,7 +139,6 @@ pub struct ServerStatus {
     /// The number of running tasks of each job that the log lacks. Applying the job adopts them.
     pub unclaimed: BTreeMap<String, usize>,
     /// Whether it knows the features of all agents, and so refuses an update that none can run.
-    #[serde(default)]
     pub knows_features: bool,
     /// What the server waits for after its log was restored or lost.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -204,9 +200,9 @@ impl std::fmt::Display for AgentWait {
 pub struct Status {
     /// The overview.
     pub summary: Summary,
-    /// The current definition, with secrets masked. In the API, it has only the keys of release 0.1.2.
+    /// The current definition, with secrets masked. Applying it changes nothing.
     pub spec: Spec,
-    /// The whole definition, if `spec` lacks some of its keys.
+    /// The same as `spec`. A server of release 0.1.3 sends it only if its `spec` lacks keys of the definition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub full_spec: Option<Spec>,
     /// The versions that can be restored.
@@ -220,7 +216,6 @@ pub struct Status {
     /// The framework of the tasks.
     pub framework_id: Option<String>,
     /// The `HOST:PORT` of the leading master.
-    #[serde(default)]
     pub master: Option<String>,
     /// Why the server cannot follow the tasks, in which case their states may be outdated.
     pub warning: Option<String>,
@@ -249,7 +244,6 @@ pub struct InstanceStatus {
     /// Why it is not running.
     pub reason: Option<String>,
     /// The part of the reason that is no normal step of a start. It does not change with time.
-    #[serde(default)]
     pub problem: Option<String>,
     /// The version that it runs or will run.
     pub version: u64,
@@ -260,10 +254,8 @@ pub struct InstanceStatus {
     /// The instance's last terminated task.
     pub previous_task_id: Option<String>,
     /// The agent of that task.
-    #[serde(default)]
     pub previous_agent_id: Option<String>,
     /// How that task ended.
-    #[serde(default)]
     pub previous_exit: Option<String>,
     /// Its exit code, if it belongs to a requested run.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -324,16 +316,13 @@ pub struct Plan {
     /// The number of instances to remove.
     pub stop: u32,
     /// The resulting number of instances.
-    #[serde(default)]
     pub count: Option<u32>,
     /// The user that tasks would run as.
-    #[serde(default)]
     pub user: Option<String>,
     /// What `edition = 2` would change, for a file with an image and without that key.
     #[serde(default, skip_serializing_if = "is_default")]
     pub edition_2_changes: Vec<String>,
     /// Likely mistakes in the file.
-    #[serde(default)]
     pub warnings: Vec<String>,
 }
 

@@ -15,6 +15,7 @@ pub(crate) struct Handover {
     destroys: BTreeMap<AgentId, UnconfirmedDestroys>,
     is_restored: bool,
     hostname_exemptions: BTreeMap<AgentId, HostnameExemption>,
+    /// Kept for a rollback: without it, release 0.1.3 grants new exemptions.
     are_hostnames_checked: bool,
 }
 
@@ -69,23 +70,9 @@ impl Registry {
     }
 
     /// Returns the agents that may keep a hostname which their certificates lack.
-    pub fn hostname_exemptions(&self) -> impl Iterator<Item = &HostnameExemption> {
-        self.handover.hostname_exemptions.values()
-    }
-
-    /// Returns whether all other admitted agents have proved their hostnames.
     #[must_use]
-    pub fn are_hostnames_checked(&self) -> bool {
-        self.handover.are_hostnames_checked
-    }
-
-    pub(crate) fn exempt_hostname(&mut self, exemption: HostnameExemption) -> bool {
-        self.handover.hostname_exemptions.insert(exemption.agent_id.clone(), exemption);
-        true
-    }
-
-    pub(crate) fn close_hostname_exemptions(&mut self) -> bool {
-        !std::mem::replace(&mut self.handover.are_hostnames_checked, true)
+    pub fn hostname_exemptions(&self) -> &BTreeMap<AgentId, HostnameExemption> {
+        &self.handover.hostname_exemptions
     }
 
     /// Drops the entries of agents that are neither admitted nor unreachable.

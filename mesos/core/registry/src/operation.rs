@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use mesos_api::ext::v1::{FrameworkOwner, HostnameExemption, StoredSecret, UnconfirmedDestroys, VolumeOwner};
+use mesos_api::ext::v1::{FrameworkOwner, StoredSecret, UnconfirmedDestroys, VolumeOwner};
 use mesos_api::v1::maintenance::Schedule;
 use mesos_api::v1::{AgentId, AgentInfo, DrainInfo, FrameworkId, MachineId, MasterInfo, WeightInfo};
 use stout::Time;
@@ -82,10 +82,6 @@ pub enum Operation {
     SetUnconfirmedDestroys(UnconfirmedDestroys),
     /// Ends the drains of a restored copy, and its maintenance that has begun by this time.
     ReviewRestored(Time),
-    /// Lets an agent keep a hostname that its certificate lacks.
-    ExemptHostname(HostnameExemption),
-    /// Records that no further agent can get such an exemption.
-    CloseHostnameExemptions,
 }
 
 /// The reason an operation cannot be applied to the registry.
@@ -146,8 +142,6 @@ impl Registry {
             Operation::RemoveSecret(key) => Ok(self.tenants.remove_secret(&key)),
             Operation::SetUnconfirmedDestroys(destroys) => Ok(self.set_unconfirmed_destroys(destroys)),
             Operation::ReviewRestored(now) => Ok(self.review_restored(now)),
-            Operation::ExemptHostname(exemption) => Ok(self.exempt_hostname(exemption)),
-            Operation::CloseHostnameExemptions => Ok(self.close_hostname_exemptions()),
         }
     }
 }

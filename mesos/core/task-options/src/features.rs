@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 pub enum Feature {
     /// Its executors act on [`TaskOptions`](crate::TaskOptions). Other executors ignore them without an error.
     TaskOptions,
-    /// They also know the options and the template syntax that came with release 0.1.3.
+    /// They know all of those options. A job server of release 0.1.3 requires this name for some of them.
     TaskOptions2,
     /// It runs Docker and OCI images with the Mesos containerizer.
     Images,
@@ -52,14 +52,13 @@ impl Feature {
     /// Returns what an agent without the feature lacks, and how it gets that.
     pub fn describe(self) -> &'static str {
         match self {
-            Self::TaskOptions => {
-                "support for init steps, sidecars, files and options of checks (release 0.1.2)"
-            }
-            Self::TaskOptions2 => {
-                "support for the newer keys of files and sidecars, and for newer templates (release 0.1.3)"
+            Self::TaskOptions | Self::TaskOptions2 => {
+                "support for init steps, sidecars, files and options of checks (release 0.1.3 or later)"
             }
             Self::Images => "image support (--image_providers=docker)",
-            Self::OciProcess => "support for images under edition 2 (release 0.1.3, also on the masters)",
+            Self::OciProcess => {
+                "support for images under edition 2 (release 0.1.3 or later, also on the masters)"
+            }
             Self::Mounts => "support for mounts (--isolation=filesystem/linux)",
             Self::BridgeNetwork => "support for private networks (--bridge_network)",
         }
@@ -69,10 +68,8 @@ impl Feature {
 /// The settings of an agent that determine its features.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings<'a> {
-    /// Whether its release has task options.
-    pub has_task_options: bool,
-    /// Whether it has those of release 0.1.3.
-    pub has_task_options_2: bool,
+    /// Whether it is an agent of this project, and not of Apache Mesos.
+    pub has_extensions: bool,
     /// The value of `--image_providers`.
     pub image_providers: &'a str,
     /// The value of `--isolation`.
@@ -82,17 +79,14 @@ pub struct Settings<'a> {
 }
 
 impl<'a> Settings<'a> {
-    /// Reads the `flags` object of an agent's `/flags`.
+    /// Reads the `flags` object in the `/flags` of an agent that announces no features.
     pub fn of_flags(flags: &'a serde_json::Value) -> Self {
         let text = |name: &str| flags[name].as_str().unwrap_or_default();
         Self {
-            // This flag has a default value, and came with task options.
-            has_task_options: flags.get("volume_freeze_timeout").is_some(),
-            // An agent that has them announces its features.
-            has_task_options_2: false,
+            has_extensions: false,
             image_providers: text("image_providers"),
             isolation: text("isolation"),
-            has_bridge: !text("bridge_network").is_empty(),
+            has_bridge: false,
         }
     }
 
@@ -100,10 +94,9 @@ impl<'a> Settings<'a> {
     pub fn features(self) -> BTreeSet<Feature> {
         let lists = |list: &str, item: &str| list.split(',').any(|it| it.trim().eq_ignore_ascii_case(item));
         let has = |feature: &Feature| match feature {
-            Feature::TaskOptions => self.has_task_options,
-            Feature::TaskOptions2 => self.has_task_options_2,
+            Feature::TaskOptions | Feature::TaskOptions2 => self.has_extensions,
             Feature::Images => lists(self.image_providers, "docker"),
-            Feature::OciProcess => self.has_task_options_2 && lists(self.image_providers, "docker"),
+            Feature::OciProcess => self.has_extensions && lists(self.image_providers, "docker"),
             Feature::Mounts => {
                 let file_systems = ["filesystem/linux", "filesystem/shared"];
                 self.has_bridge || file_systems.iter().any(|name| lists(self.isolation, name))
@@ -121,8 +114,7 @@ mod tests {
     #[test]
     fn features_follow_from_the_flags() {
         let plain = Settings {
-            has_task_options: false,
-            has_task_options_2: false,
+            has_extensions: false,
             image_providers: "",
             isolation: "posix/cpu",
             has_bridge: false,

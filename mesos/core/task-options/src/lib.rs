@@ -19,7 +19,7 @@ use mesos_api::v1::TaskInfo;
 use serde::{Deserialize, Serialize};
 
 /// The options of a task. An unknown one is an error, because ignoring it would run something else.
-/// Those that release 0.1.2 lacks are therefore written only if they are used.
+/// A new one must therefore be written only if it is used.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct TaskOptions {

@@ -91,8 +91,7 @@ async fn relay(
         }
         (StatusCode::UNAUTHORIZED, Trust::Verified) if request.principal.is_some() => {
             return Err(bad_gateway(
-                "The job server has rejected your login. Give it the master's credentials, and release 0.1.3 or later"
-                    .to_owned(),
+                "The job server has rejected your login. Give it the master's credentials".to_owned(),
             ));
         }
         (StatusCode::UNAUTHORIZED, Trust::Verified) => {

@@ -75,7 +75,7 @@ pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetStat
 }
 
 /// Reads the state, the release and the features of each agent, including the absent ones. Like [`read`], this needs
-/// no subscription. A master before release 0.1.3 refuses it.
+/// no subscription.
 pub fn directory(node: &Node, config: &Config) -> Future<Result<AgentDirectory, Error>> {
     Reader::new(node, config).directory().then(|outcome| outcome.map_err(Error::without_subscription))
 }

@@ -63,7 +63,7 @@ async fn read_registry(master: &Master) -> Result<Vec<u8>> {
     let is_stored_form = response.header("content-type") == Some(ContentType::Protobuf.name());
     ensure!(
         is_stored_form,
-        "the master is too old for a backup while it runs; copy its log directory instead"
+        "this master does not support a backup while it runs; copy its log directory instead"
     );
     leader.read(response).await
 }

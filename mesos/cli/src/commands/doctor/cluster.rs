@@ -13,7 +13,7 @@ use mesos_auth::Role;
 
 pub(super) use daemon::{ClockOffset, Daemon, Route, Version};
 pub(super) use leader::{LeaderError, LeaderView, ListedAgent};
-pub(super) use release_change::{Direction, Facts, ReleaseChange};
+pub(super) use release_change::{Facts, ReleaseChange};
 
 use crate::args::Doctor;
 use crate::leader::Leader;

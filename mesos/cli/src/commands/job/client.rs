@@ -1,23 +1,27 @@
-//! Requests to the leading job server.
+//! The client of the leading job server. This file finds that server, and `calls` has a method for each route.
 
+mod calls;
+
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result, anyhow, bail};
 use libprocess::http::{HeaderMap, Method, StatusCode};
-use mesos_daemon::requests::encode;
 use mesos_job_server::DEFAULT_PORT;
 use mesos_jobs::ErrorCode;
-use mesos_jobs::view::{InstanceStatus, Status};
 use serde::de::DeserializeOwned;
 use tokio::time::{sleep, timeout};
 
 use crate::api::{Api, NotFound, RequestError, retry_without_leader};
 use crate::args::Master;
-use crate::args::job::{Addresses, File, Server};
+use crate::args::job::{Addresses, Server};
+use crate::release;
 
 const ROLE: &str = "job server";
 /// How long to wait for a server when there is another candidate.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
+/// Short, because the request that follows reports a server that does not respond.
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
 const PROBE_INTERVAL: Duration = Duration::from_millis(200);
 
 /// What a request does on the server.
@@ -34,6 +38,8 @@ enum Access {
 pub(crate) struct Client {
     servers: Vec<Api>,
     pub(super) timeout: Duration,
+    /// Whether a server of a supported release has responded.
+    has_responded: AtomicBool,
 }
 
 impl Client {
@@ -51,7 +57,7 @@ impl Client {
             let found = timeout(SEARCH_TIMEOUT, first_healthy(&candidates)).await;
             servers.push(found.unwrap_or(&candidates[1]).clone());
         }
-        Ok(Self { servers, timeout: master.timeout })
+        Ok(Self { servers, timeout: master.timeout, has_responded: AtomicBool::new(false) })
     }
 
     /// Returns whether a job server is configured, or one responds at a default address, leading or not.
@@ -68,45 +74,19 @@ impl Client {
         Ok(statuses.0 == Some(StatusCode::OK) || statuses.1.is_some_and(|it| it != StatusCode::NOT_FOUND))
     }
 
-    pub(super) async fn status(&self, job: &str) -> Result<Status> {
-        self.get(&format!("jobs/{}", encode(job))).await.map(Status::with_full_spec)
-    }
-
-    pub(super) async fn run(&self, job: &str, number: u64) -> Result<Vec<InstanceStatus>> {
-        self.get(&format!("jobs/{}/runs/{number}", encode(job))).await
-    }
-
-    /// Returns the job log as one entry.
-    pub(crate) async fn backup(&self) -> Result<Vec<u8>> {
-        Ok(self.request(Access::Write, "backup", "").await?.into())
-    }
-
-    pub(crate) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
+    async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
         decode(&self.request(Access::Read, path, "").await?)
     }
 
-    /// Like [`get`](Self::get), for a route that release 0.1.2 lacks.
-    pub(crate) async fn get_recent<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
-        self.get(path).await.map_err(|error| match error.is::<NotFound>() {
-            true => anyhow!("the job server is too old for this command; upgrade it to release 0.1.3"),
-            false => error,
-        })
-    }
-
-    pub(super) async fn post<T: DeserializeOwned>(&self, path: &str, body: &str) -> Result<T> {
+    async fn post<T: DeserializeOwned>(&self, path: &str, body: &str) -> Result<T> {
         decode(&self.request(Access::Write, path, body).await?)
-    }
-
-    /// Like [`get`](Self::get), with the arguments in the body.
-    pub(super) async fn query<T: DeserializeOwned>(&self, path: &str, body: &str) -> Result<T> {
-        decode(&self.request(Access::Query, path, body).await?)
     }
 
     async fn request(&self, access: Access, path: &str, body: &str) -> Result<String> {
         let path = format!("/jobs/v1/{path}");
         let response = retry_without_leader(ROLE, self.timeout, || self.try_each(access, &path, body)).await;
         let response = response.map_err(|error| match (error.downcast_ref(), error.downcast_ref()) {
-            (Some(not_found @ NotFound { text, .. }), _) if is_about_job(not_found) => {
+            (Some(NotFound { text, code: Some(code), .. }), _) if code == ErrorCode::JobNotFound.as_str() => {
                 NoJob(text.clone()).into()
             }
             (_, Some(RequestError::Unreachable(_))) => {
@@ -121,10 +101,23 @@ impl Client {
         let method = if access == Access::Read { Method::GET } else { Method::POST };
         let limit =
             if access != Access::Write && self.servers.len() > 1 { SEARCH_TIMEOUT } else { Duration::MAX };
-        let sent =
-            timeout(limit, server.send_to_leader(method, path, &HeaderMap::new(), body.as_bytes())).await;
+        let exchange = async {
+            if !self.has_responded.load(Ordering::Relaxed)
+                && timeout(RELEASE_TIMEOUT, release::is_unsupported(server)).await == Ok(true)
+            {
+                bail!(
+                    "cannot use {}: {}; {}",
+                    server.name(),
+                    release::UNSUPPORTED,
+                    release::GO_THROUGH_PREVIOUS
+                );
+            }
+            server.send_to_leader(method, path, &HeaderMap::new(), body.as_bytes()).await
+        };
+        let sent = timeout(limit, exchange).await;
         let (leader, response) =
             sent.map_err(|_| RequestError::NoLeader("the job server did not respond".to_owned()))??;
+        self.has_responded.store(true, Ordering::Relaxed);
         leader.read(response).await
     }
 
@@ -143,19 +136,6 @@ impl Client {
             }
         }
         Err(failure)
-    }
-}
-
-/// Returns the path for a request that carries a job file.
-pub(super) fn file_path(action: &str, args: &File) -> String {
-    if args.change_volumes { format!("{action}?change_volumes=true") } else { action.to_owned() }
-}
-
-fn is_about_job(error: &NotFound) -> bool {
-    match &error.code {
-        Some(code) => code == ErrorCode::JobNotFound.as_str(),
-        // An older server has no codes, and sends a body only for a job.
-        None => !error.text.is_empty(),
     }
 }
 

@@ -175,7 +175,7 @@ struct Progress {
 }
 
 impl Progress {
-    /// Returns empty lists if the master is older than release 0.1.3, or an operator has disabled the route.
+    /// Returns empty lists if the master is Apache Mesos, or an operator has disabled the route.
     async fn of(master: &Api) -> Result<Self> {
         let headers = HeaderMap::new();
         let attempt = || master.send_to_leader(Method::GET, "/job-servers", &headers, &[]);

@@ -1,7 +1,6 @@
 //! `mesos explain job`.
 
 use anyhow::Result;
-use mesos_daemon::requests::encode;
 use mesos_jobs::Spec;
 use mesos_jobs::view::{Explanation, InstanceEvent, OutputLocation, format_time};
 use serde_json::{Map, json};
@@ -19,10 +18,8 @@ const PRINTED_EVENTS_MAX: usize = 20;
 const OUTPUT_BYTES_MAX: u64 = 64 << 10;
 
 pub(crate) async fn explain(args: &Explain) -> Result<()> {
-    let query = args.instance.map(|index| format!("?instance={index}")).unwrap_or_default();
     let client = Client::new(&args.job.server).await?;
-    let explanation: Explanation =
-        client.get_recent(&format!("explain/{}{query}", encode(&args.job.name))).await?;
+    let explanation = client.explanation(&args.job.name, args.instance).await?;
     let mut tails = Vec::new();
     if let Some(output) = &explanation.output {
         match read_tails(&args.job.server.master, output, args.lines).await {

@@ -120,12 +120,6 @@ pub(super) fn read(path: &Path) -> Result<JobFile> {
     let mut job = written.clone();
     add_team_defaults(&mut job, &Config::load().map_err(anyhow::Error::msg)?);
     origin.insert_templates(&mut job)?;
-    // A server of an earlier release would refuse a key that has no effect here.
-    if job.contains_key("edition")
-        && Spec::parse(&json!(job).to_string()).is_ok_and(|it| !it.has_oci_images())
-    {
-        job.remove("edition");
-    }
     let text = if job == written { text } else { Value::Object(job).to_string() };
     match Spec::parse(&text) {
         Ok(spec) => Ok(JobFile { spec, text, origin }),

@@ -1,9 +1,8 @@
 //! `mesos job history` and `show`, and the preview of a rollback.
 
 use anyhow::Result;
-use mesos_daemon::requests::encode;
-use mesos_jobs::Spec;
-use mesos_jobs::view::{Definition, History, StoredVersion, VersionResult, format_time};
+use mesos_job_api::Spec;
+use mesos_job_api::view::{StoredVersion, VersionResult, format_time};
 use serde_json::json;
 
 use super::client::Client;
@@ -11,15 +10,9 @@ use super::diff;
 use crate::args::job::Named;
 use crate::output::{escape_for_terminal, line, note, plain, print};
 
-async fn read(client: &Client, job: &str) -> Result<History> {
-    client.get_recent(&format!("history/{}", encode(job))).await
-}
-
 pub(super) async fn show(args: &Named, version: Option<u64>) -> Result<()> {
-    let query = version.map(|number| format!("?version={number}")).unwrap_or_default();
     let client = Client::new(&args.server).await?;
-    let definition: Definition =
-        client.get_recent(&format!("definitions/{}{query}", encode(&args.name))).await?;
+    let definition = client.definition(&args.name, version).await?;
     if args.server.json {
         return line(&json!(definition).to_string());
     }
@@ -27,7 +20,7 @@ pub(super) async fn show(args: &Named, version: Option<u64>) -> Result<()> {
 }
 
 pub(super) async fn history(args: &Named) -> Result<()> {
-    let history = read(&Client::new(&args.server).await?, &args.name).await?;
+    let history = Client::new(&args.server).await?.history(&args.name).await?;
     if args.server.json {
         return line(&json!(history).to_string());
     }
@@ -64,7 +57,7 @@ fn describe(version: &StoredVersion, current: u64) -> Vec<String> {
 
 /// Prints what a rollback will change. The rollback itself reports any error.
 pub(super) async fn preview_rollback(client: &Client, job: &str, number: Option<u64>) {
-    let Ok(history) = read(client, job).await else { return };
+    let Ok(history) = client.history(job).await else { return };
     let number = number.or(history.rollback_target);
     let Some(target) = history.versions.iter().find(|version| Some(version.number) == number) else { return };
     note(&format!(

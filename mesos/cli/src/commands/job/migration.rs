@@ -5,25 +5,20 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 use mesos_api::v1::AgentId;
-use mesos_daemon::requests::encode;
-use mesos_jobs::Rollout;
+use mesos_jobs::Change;
 use mesos_jobs::spec::Kind;
 use mesos_jobs::view::{
-    DrainEffect, DrainQuery, DrainVerdict, InstanceState, InstanceStatus, Interruption, Move, ServerStatus,
-    Status, Summary,
+    DrainEffect, DrainVerdict, InstanceState, InstanceStatus, Interruption, Move, Status, Summary,
 };
-use serde_json::{Value, json};
 
 use super::client::{Client, NoJob};
 use super::reactivation::Reactivated;
-use crate::api::{Api, NotFound};
+use crate::api::Api;
 use crate::output::{note, plain};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A migration needs only the job server, so a master that does not respond must not hold it up.
 const MASTER_TIMEOUT: Duration = Duration::from_secs(5);
-/// The longest list of agents that is sent in a URL.
-const QUERY_BYTES_MAX: usize = 8000;
 
 /// The jobs that have tasks on the agents of a drain.
 pub(crate) struct Affected {
@@ -58,7 +53,7 @@ impl Affected {
 
     /// Returns the server's framework, unless it does not know it yet.
     pub(super) async fn framework(&self) -> Result<Option<String>> {
-        Ok(self.client.get::<ServerStatus>("server").await?.framework_id)
+        Ok(self.client.server_status().await?.framework_id)
     }
 
     /// Adds a job, and returns whether the server shows it.
@@ -73,9 +68,9 @@ impl Affected {
         Ok(true)
     }
 
-    /// Adds the jobs that have a task on the agents according to the server, which can be of any release.
+    /// Adds the jobs that have a task on the agents according to the server.
     pub(super) async fn search_all_jobs(&mut self) -> Result<()> {
-        for summary in self.client.get::<Vec<Summary>>("jobs").await? {
+        for summary in self.client.jobs().await? {
             match self.client.status(&summary.name).await {
                 Ok(job) if self.tasks_left(&job) > 0 => self.jobs.push(job),
                 Err(error) if !error.is::<NoJob>() => return Err(error),
@@ -124,10 +119,7 @@ impl Affected {
     /// Returns the services that killing the agents' tasks now would interrupt.
     pub(crate) async fn interruptions(&self) -> Result<Vec<Interruption>> {
         let all = [self.agents.as_slice(), &self.draining].concat();
-        let mut found = match self.verdict_on(&all).await? {
-            Some(verdict) => verdict.interruptions,
-            None => self.jobs.iter().filter_map(|job| job.interruption(&all)).collect(),
-        };
+        let mut found = self.client.drain_verdict(&all).await?.interruptions;
         if !self.draining.is_empty() {
             found.retain(|interruption| self.has_running_instance(&interruption.job));
         }
@@ -139,32 +131,9 @@ impl Affected {
         rows.any(|row| row.state == InstanceState::Running && self.is_drained(row))
     }
 
-    /// Returns the verdict on the agents of this drain, or `None` from a server before release 0.1.3.
-    pub(super) async fn verdict(&self) -> Result<Option<DrainVerdict>> {
-        self.verdict_on(&self.agents).await
-    }
-
-    async fn verdict_on(&self, agents: &[String]) -> Result<Option<DrainVerdict>> {
-        if let Some(verdict) = self.request_verdict(agents).await? {
-            return Ok(Some(verdict));
-        }
-        // A server that is starting has no routes at all, and must not pass for an older one.
-        self.client.get::<Value>("jobs").await?;
-        self.request_verdict(agents).await
-    }
-
-    async fn request_verdict(&self, agents: &[String]) -> Result<Option<DrainVerdict>> {
-        let path = format!("drain?agents={}", encode(&agents.join(",")));
-        let response = if path.len() <= QUERY_BYTES_MAX {
-            self.client.get(&path).await
-        } else {
-            let body = serde_json::to_string(&DrainQuery { agents: agents.to_vec() })?;
-            self.client.query("drain-verdict", &body).await
-        };
-        match response {
-            Err(error) if error.is::<NotFound>() => Ok(None),
-            verdict => verdict.map(Some),
-        }
+    /// Returns the verdict on the agents of this drain.
+    pub(super) async fn verdict(&self) -> Result<DrainVerdict> {
+        self.client.drain_verdict(&self.agents).await
     }
 
     /// Moves the services' tasks without volumes off the agents, which must be deactivated, and waits for batch tasks.
@@ -241,9 +210,8 @@ impl Affected {
             return Ok(Some(plain(&format!("job {name}: waiting for {left} of its tasks to end"))));
         }
         // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
-        let body = json!({ "agents": self.agents }).to_string();
-        let requested = self.client.post::<Rollout>(&format!("jobs/{}/migrate", encode(name)), &body).await;
-        requested.with_context(|| plain(&format!("cannot move job {name} (an older job server cannot)")))?;
+        let requested = self.client.change(name, &Change::Migrate { agents: self.agents.clone() }).await;
+        requested.with_context(|| plain(&format!("cannot move job {name}")))?;
         Ok(Some(plain(&format!(
             "job {name}: moving {left} of its tasks{}",
             in_parentheses(job.first_problem())
@@ -252,7 +220,7 @@ impl Affected {
 
     /// Describes the services that have left the agents, but are not yet healthy elsewhere.
     async fn unfinished_moves(&mut self) -> Result<Vec<String>> {
-        let moves = self.verdict().await?.unwrap_or_default().moves;
+        let moves = self.verdict().await?.moves;
         for Move { job, indices, .. } in &moves {
             self.awaited.entry(job.clone()).or_default().extend(indices);
         }

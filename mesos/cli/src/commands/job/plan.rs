@@ -7,23 +7,20 @@ use std::io::IsTerminal;
 use anyhow::{Result, bail};
 use mesos_jobs::Spec;
 use mesos_jobs::spec::{Difference, Kind, Problem};
-use mesos_jobs::view::{Plan, ServerStatus, format_time};
+use mesos_jobs::view::{Plan, format_time};
 use serde_json::{Value, json};
 use stout::Time;
 
-use super::client::{Client, file_path};
+use super::client::Client;
 use super::file::JobFile;
 use super::{diff, files};
 use crate::api::Api;
-use crate::args::Master;
 use crate::args::job::File;
 use crate::output::{line, note, plain};
 use fit::Fit;
 
 /// The number of a schedule's next times that are shown.
 const NEXT_RUNS: usize = 3;
-
-const SUPPORT_CHECK_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
 pub(super) async fn plan(args: &File) -> Result<()> {
     let files = files::read_all(&args.paths)?;
@@ -39,8 +36,8 @@ pub(super) async fn plan(args: &File) -> Result<()> {
 }
 
 async fn plan_one(client: &Client, args: &File, JobFile { mut spec, text, origin }: JobFile) -> Result<()> {
-    let mut plan: Plan =
-        client.post(&file_path("plan", args), &text).await.map_err(|error| origin.explain(error))?;
+    let mut plan =
+        client.plan(&text, args.change_volumes.into()).await.map_err(|error| origin.explain(error))?;
     let status = match plan.version {
         Some(_) => client.status(&spec.name).await.ok(),
         None => None,
@@ -154,24 +151,4 @@ fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
         lines.push(format!("canaries: {} before the others", spec.update.canaries.min(spec.count)));
     }
     lines
-}
-
-/// Fails if no agent can run the new version of a running service, and the job server cannot tell: it is older than
-/// release 0.1.3, or its master is, or such an agent requires authentication.
-pub(super) async fn refuse_unsupported_update(client: &Client, master: &Master, spec: &Spec) -> Result<()> {
-    if !spec.kind.is_service() || spec.required_features().is_empty() {
-        return Ok(());
-    }
-    if client.get::<ServerStatus>("server").await.is_ok_and(|server| server.knows_features) {
-        return Ok(());
-    }
-    let is_running = client.status(&spec.name).await.is_ok_and(|status| status.summary.healthy > 0);
-    if !is_running {
-        return Ok(());
-    }
-    // An operator without access to the master can still apply files.
-    match tokio::time::timeout(SUPPORT_CHECK_TIMEOUT, fit::general_lack(master, spec)).await {
-        Ok(Some(lack)) => bail!("the job is unchanged, because no agent can run this version: {lack}"),
-        Ok(None) | Err(_) => Ok(()),
-    }
 }

@@ -3,13 +3,12 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail, ensure};
-use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
 use mesos_jobs::view::{InstanceState, InstanceStatus, JobState, Status, Summary};
-use mesos_jobs::{Rollout, RolloutState, RunState};
+use mesos_jobs::{Change, Rollout, RolloutState, RunState};
 use serde_json::{Value, json};
 
-use super::client::{Client, NoJob, file_path};
+use super::client::{Client, NoJob};
 use super::file::JobFile;
 use super::status::headline;
 use crate::api::Api;
@@ -20,37 +19,6 @@ use crate::output::{line, note, plain};
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 const PULL_QUERY_INTERVAL: Duration = Duration::from_secs(2);
-
-/// A change to an existing job.
-pub(super) enum Action {
-    Scale { count: u32 },
-    Restart { pull: bool },
-    Promote,
-    Rollback { version: Option<u64>, change_volumes: bool },
-    Stop { purge: bool },
-    Release { instance: u32 },
-    Pin { instance: u32, agent: String },
-}
-
-impl Action {
-    /// Returns its name and arguments in the API. An option that is not used is left out, because an older server
-    /// would reject it.
-    fn request(&self) -> (&'static str, Value) {
-        match self {
-            Self::Scale { count } => ("scale", json!({ "count": count })),
-            Self::Restart { pull: false } => ("restart", json!({})),
-            Self::Restart { pull: true } => ("restart", json!({ "pull": true })),
-            Self::Promote => ("promote", json!({})),
-            Self::Rollback { version, change_volumes: false } => ("rollback", json!({ "version": version })),
-            Self::Rollback { version, change_volumes: true } => {
-                ("rollback", json!({ "version": version, "change_volumes": true }))
-            }
-            Self::Stop { purge } => ("stop", json!({ "purge": purge })),
-            Self::Release { instance } => ("release", json!({ "instance": instance })),
-            Self::Pin { instance, agent } => ("pin", json!({ "instance": instance, "agent": agent })),
-        }
-    }
-}
 
 /// A change that has been sent.
 struct Submission<'a> {
@@ -84,9 +52,8 @@ async fn apply_one(
         note(&plain(&format!("warning: {warning}")));
     }
     let client = Client::new(&what.server).await?;
-    super::plan::refuse_unsupported_update(&client, &what.server.master, &spec).await?;
     let rollout =
-        client.post(&file_path("apply", what), &text).await.map_err(|error| origin.explain(error))?;
+        client.apply(&text, what.change_volumes.into()).await.map_err(|error| origin.explain(error))?;
     let submission =
         Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false, scales: false };
     submission.follow(&client, rollout).await
@@ -99,17 +66,16 @@ pub(super) async fn pin(job: &Waited<Named>, instance: u32, agent: &str) -> Resu
     if !agents.iter().any(|known| known.agent_info.id.as_ref() == Some(&id)) {
         bail!("'{}' matches no registered agent; see 'mesos agents'", plain(agent));
     }
-    change(job, Action::Pin { instance, agent: id.value }).await
+    change(job, Change::Pin { instance, agent: id.value }).await
 }
 
-pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Action) -> Result<()> {
+pub(super) async fn change(Waited { what, detach }: &Waited<Named>, change: Change) -> Result<()> {
     let client = Client::new(&what.server).await?;
-    if let Action::Rollback { version, .. } = action {
+    if let Change::Rollback { version, .. } = change {
         super::history::preview_rollback(&client, &what.name, version).await;
     }
-    let (name, arguments) = action.request();
-    let rollout = client.post(&format!("jobs/{}/{name}", encode(&what.name)), &arguments.to_string()).await?;
-    if matches!(action, Action::Restart { pull: false })
+    let rollout = client.change(&what.name, &change).await?;
+    if matches!(change, Change::Restart { pull: false })
         && let Ok(status) = client.status(&what.name).await
         && let Some(image) = &status.spec.image
     {
@@ -118,7 +84,7 @@ pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Acti
             None => format!("agents use their cached copy of image {image}; --pull makes them pull it again"),
         }));
     }
-    if matches!(action, Action::Stop { .. })
+    if matches!(change, Change::Stop { .. })
         && let Ok(status) = client.status(&what.name).await
         && !status.used_by.is_empty()
     {
@@ -127,13 +93,13 @@ pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Acti
             status.used_by.join(", ")
         )));
     }
-    let removes = matches!(action, Action::Stop { purge: true });
+    let removes = matches!(change, Change::Stop { purge: true });
     Submission {
         server: &what.server,
         job: &what.name,
         detach: *detach,
         removes,
-        scales: matches!(action, Action::Scale { .. }),
+        scales: matches!(change, Change::Scale { .. }),
     }
     .follow(&client, rollout)
     .await

@@ -3,9 +3,8 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, Result, ensure};
-use mesos_daemon::requests::encode;
 use mesos_jobs::view::InstanceState;
-use mesos_jobs::{Parameters, Rollout, RunState};
+use mesos_jobs::{Change, Parameters, RunState};
 use serde_json::json;
 
 use super::client::Client;
@@ -26,8 +25,7 @@ pub(super) async fn run(job: &Waited<Named>, given: Vec<(String, String)>) -> Re
         parameters.insert(name, value);
     }
     let client = Client::new(&job.server).await?;
-    let body = json!({ "parameters": parameters }).to_string();
-    let response: Rollout = client.post(&format!("jobs/{}/run", encode(&job.name)), &body).await?;
+    let response = client.change(&job.name, &Change::Run { parameters }).await?;
     let number = response.run.context("the job server returned no run")?;
     let requested = format!("{}: requested run {number}", job.name);
     if *detach {

@@ -1,14 +1,11 @@
 //! `mesos job list`, `status`, `endpoints` and `stop-waiting`.
 
 use anyhow::Result;
-use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{
-    AgentWait, Endpoint, InstanceState, InstanceStatus, JobState, ServerStatus, Status, Summary, format_time,
-};
+use mesos_jobs::view::{InstanceState, InstanceStatus, JobState, ServerStatus, Status, Summary, format_time};
 use mesos_jobs::{Run, RunState};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::client::Client;
 use crate::args::job::{Endpoints, Named, Server};
@@ -21,11 +18,8 @@ fn keyword(value: impl Serialize) -> String {
 
 pub(super) async fn list(args: &Server) -> Result<Vec<u8>> {
     let client = Client::new(args).await?;
-    let jobs: Vec<Summary> = client.get("jobs").await?;
-    // An older server does not have this route.
-    if let Ok(server) = client.get("server").await {
-        warn_about(&server, &jobs);
-    }
+    let jobs = client.jobs().await?;
+    warn_about(&client.server_status().await?, &jobs);
     if args.json {
         return Ok(format!("{}\n", json!(jobs)).into());
     }
@@ -42,7 +36,7 @@ pub(super) async fn list(args: &Server) -> Result<Vec<u8>> {
 }
 
 pub(super) async fn stop_waiting(args: &Server) -> Result<()> {
-    let wait: AgentWait = Client::new(args).await?.post("stop-waiting", "").await?;
+    let wait = Client::new(args).await?.stop_waiting().await?;
     let names: Vec<_> =
         wait.agents.iter().map(|agent| agent.hostname.as_deref().unwrap_or(&agent.id)).collect();
     line(&match (args.json, names.is_empty()) {
@@ -170,18 +164,15 @@ fn instance_row(it: &InstanceStatus) -> [String; 7] {
 }
 
 pub(super) async fn endpoints(args: &Endpoints) -> Result<()> {
-    let parameters = [
-        ("job", args.job.as_deref()),
-        ("port", args.port.as_deref()),
-        ("format", args.prometheus.then_some("prometheus")),
-    ];
-    let query = parameters.into_iter().filter_map(|(name, value)| Some(format!("{name}={}", encode(value?))));
-    let path = format!("endpoints?{}", Vec::from_iter(query).join("&"));
     let client = Client::new(&args.server).await?;
-    if args.prometheus || args.server.json {
-        return line(&client.get::<Value>(&path).await?.to_string());
+    let (job, port) = (args.job.as_deref(), args.port.as_deref());
+    if args.prometheus {
+        return line(&client.prometheus_targets(job, port).await?.to_string());
     }
-    let endpoints: Vec<Endpoint> = client.get(&path).await?;
+    let endpoints = client.endpoints(job, port).await?;
+    if args.server.json {
+        return line(&json!(endpoints).to_string());
+    }
     if args.port.is_some() {
         return endpoints.iter().try_for_each(|endpoint| line(&plain(&endpoint.address)));
     }

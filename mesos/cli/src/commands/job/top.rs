@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, bail};
 use libprocess::http::Method;
 use mesos_daemon::requests::encode;
-use mesos_jobs::view::ServerStatus;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -112,7 +111,7 @@ async fn measure(args: &Top) -> Result<Measurement> {
     let client = Client::new(&args.server).await?;
     let (framework, prefix) = match &args.job {
         Some(job) => (client.status(job).await?.framework_id, format!("{job}.")),
-        None => (client.get::<ServerStatus>("server").await?.framework_id, String::new()),
+        None => (client.server_status().await?.framework_id, String::new()),
     };
     let Some(framework) = framework else { return Ok(Measurement::default()) };
     let master = Api::master(&args.server.master).await?.leader().await?;
@@ -120,7 +119,7 @@ async fn measure(args: &Top) -> Result<Measurement> {
     match master.identified().endpoint(Method::GET, &path).await {
         Ok(body) => serde_json::from_slice(&body).context("the master returned an invalid response"),
         Err(error) if error.downcast_ref::<NotFound>().is_some_and(|it| it.text.is_empty()) => {
-            bail!("the master does not measure memory; upgrade it to release 0.1.3, or run 'mesos ps'")
+            bail!("this master does not measure memory; run 'mesos ps'")
         }
         Err(error) => Err(error),
     }

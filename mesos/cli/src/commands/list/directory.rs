@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
-use mesos_jobs::view::ServerStatus;
 use serde::Serialize;
 use serde_json::json;
 
@@ -51,7 +50,7 @@ pub(in crate::commands) async fn awaited(args: &List, servers: &Addresses) -> an
     for agent in directory.agents.into_iter().filter(|agent| agent.state() == State::Expected) {
         add(agent.agent_id.value, agent.hostname, "master");
     }
-    let status = async { Client::at(servers, &args.master).await?.get::<ServerStatus>("server").await };
+    let status = async { Client::at(servers, &args.master).await?.server_status().await };
     match status.await.map(|status| status.waiting.unwrap_or_default()) {
         Ok(wait) => {
             if wait.unknown_agents {

@@ -10,7 +10,7 @@ use tokio::time::{sleep, timeout};
 
 use super::absent;
 use super::lock::DrainLock;
-use crate::api::{Api, NotFound};
+use crate::api::Api;
 use crate::args::maintenance::Drain;
 use crate::commands::agent_name::unregistered;
 use crate::commands::job::{Affected, JobSearch, job_frameworks};
@@ -102,8 +102,7 @@ async fn acquire_lock(master: &Api, jobs: &JobSearch<'_>) -> anyhow::Result<Opti
     match DrainLock::acquire(master).await {
         Ok(lock) => Ok(Some(lock)),
         Err(error) => {
-            let hint = if error.is::<NotFound>() { " before release 0.1.3 of the master" } else { "" };
-            jobs.go_on_despite(&format!("cannot exclude concurrent drains{hint}: {error:#}"))?;
+            jobs.go_on_despite(&format!("cannot exclude concurrent drains: {error:#}"))?;
             Ok(None)
         }
     }

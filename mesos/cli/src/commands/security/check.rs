@@ -71,12 +71,11 @@ pub(crate) async fn examine_as(role: Role, api: &Api) -> Result<Daemon> {
         flags,
         accepts_plaintext: api.probe(&plaintext).await == Some(StatusCode::OK),
         authenticates_peers: api.probe(&api.url(DIALBACK_PATH)).await == Some(StatusCode::FORBIDDEN),
-        // An earlier release has no status.
         directory: if is_secure { directory.await } else { None },
     })
 }
 
-pub(crate) async fn flags(role: Role, api: &Api) -> Result<Map<String, Value>> {
+async fn flags(role: Role, api: &Api) -> Result<Map<String, Value>> {
     // A job server can share the port of a master.
     let path = if role == Role::Framework { "/jobs/flags" } else { "/flags" };
     let body = match api.identified().endpoint(Method::GET, path).await {

@@ -44,7 +44,7 @@ pub(super) async fn open_current(directory: &Path, publication: &Publication) ->
     Ok(authority)
 }
 
-/// A master that is behind, or of an earlier release, would accept an outdated copy.
+/// A master that is behind would accept an outdated copy.
 fn require_descent(policy: &SignedPolicy, of_masters: Vec<Result<Option<SignedPolicy>>>) -> Result<()> {
     for installed in of_masters.into_iter().flatten().flatten() {
         ensure!(policy.follows(&installed)?, StaleDirectory);

@@ -53,7 +53,7 @@ const COMMON: &[Check] = &[
     (
         |it| !it.authenticates_peers || it.is_secure(),
         UNAUTHENTICATED_PEERS,
-        "peers of Apache Mesos, of release 0.1.0 or without credentials can be impersonated",
+        "peers of Apache Mesos or without credentials can be impersonated",
         PROFILE,
     ),
     (

@@ -97,7 +97,7 @@ pub struct Comparison {
     pub revision: u64,
     /// The sender's policy, if the receiver is known to have an earlier one.
     pub policy: Option<SignedPolicy>,
-    /// In a response, the digest of the sender's policy. Release 0.1.2 and earlier do not send it.
+    /// In a response, the digest of the sender's policy.
     pub digest: Option<String>,
     /// In a response, the time until the next request.
     pub interval: Option<Duration>,

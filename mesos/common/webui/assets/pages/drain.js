@@ -13,7 +13,7 @@ import { ask, tell } from '../parts.js';
  */
 
 const OUTCOMES = { moves: 'moved first, once other agents have room', waits: 'left to finish first', stays: 'stopped until the agent is reactivated' };
-const UNCHECKED = 'The effect on some jobs could not be checked, because the agent is not registered, or their job server is not trusted, not responding, or older than 0.1.3.';
+const UNCHECKED = 'The effect on some jobs could not be checked, because the agent is not registered, or their job server is not trusted or not responding.';
 const NO_SERVER = 'No job server has responded, so an earlier migration from this agent may be unfinished.';
 // Leaves time to begin the drain before the lock expires.
 const LOCKED_CHECK_MS_MAX = 50_000;

@@ -81,7 +81,7 @@ pub struct Agent {
     pub version: String,
     /// The agent's capabilities.
     pub capabilities: AgentCapabilities,
-    /// What the agent has announced. Apache Mesos and the releases up to 0.1.2 announce nothing.
+    /// What the agent has announced. Apache Mesos announces nothing.
     pub announcement: Option<Arc<Announcement>>,
     /// The time of registration with this master.
     pub registered_time: Time,

@@ -9,7 +9,6 @@ use mesos_registry::{Operation, Registry};
 use stout::Time;
 
 use crate::agents::agent::Machine;
-use crate::agents::hostnames::HostnameExemptions;
 use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
 use crate::effect::Effect;
@@ -36,7 +35,7 @@ impl Cluster {
             self.review_restored_registry(&mut registry, cx);
         }
         self.unconfirmed_destroys = UnconfirmedDestroys::recover(&registry, cx.now);
-        self.hostname_exemptions = HostnameExemptions::recover(&registry);
+        self.hostname_exemptions = registry.hostname_exemptions().clone();
         for quota in registry.quotas() {
             self.state.quotas.insert(quota.role().to_owned(), quota);
         }
@@ -79,9 +78,6 @@ impl Cluster {
         self.recover_weights(stored, cx);
         // The previous master may have failed between the two writes.
         self.release_volumes_of_gone_agents(cx);
-        if self.agents_in_registry == 0 {
-            self.close_hostname_exemptions(cx);
-        }
         cx.info(format!(
             "recovered {} agents from the registry; allowing {} for them to reregister",
             self.agents_in_registry,
@@ -129,7 +125,6 @@ impl Cluster {
     /// Handles the expiry of the reregistration timeout after a failover.
     pub(crate) fn recovered_agents_expired(&mut self, cx: &mut Step<'_>) {
         self.give_up_awaited_frameworks(cx);
-        self.close_hostname_exemptions(cx);
         let missing: Vec<_> = self.state.recovered_agents.keys().cloned().collect();
         if missing.is_empty() {
             return;

@@ -94,7 +94,7 @@ impl Cluster {
                 "not authorized to re-register as agent {}",
                 text::principal(principal.as_deref())
             ))),
-            true => self.check_hostname(peer, report, cx),
+            true => self.check_hostname(peer, report),
         };
         let validated = validated.and_then(|()| self.check_admission(peer, &report.info, &report.version));
         let validated = validated.and_then(|()| self.check_same_machine(id, peer, &report.info));

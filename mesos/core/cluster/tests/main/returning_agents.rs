@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use mesos_api::ext::v1 as ext;
 use mesos_api::internal::ReregisterSlaveMessage;
 use mesos_api::v1::{AgentId, DrainConfig, FrameworkInfo, MachineId, TaskState, TimeInfo, Unavailability};
 use mesos_cluster::{AgentPeer, ConnectionId, Input, OperatorAction, ReportReader, ToAgent};
@@ -107,14 +108,20 @@ fn admits_unproven(
 }
 
 #[test]
-fn only_an_agent_from_before_the_check_keeps_a_hostname_that_its_certificate_lacks() {
+fn only_an_agent_with_a_stored_exemption_keeps_a_hostname_that_its_certificate_lacks() {
     let mut world = World::new();
     let [(old, old_link), (proven, proven_link)] = [(); 2].map(|()| world.agent(RESOURCES));
     let [old_report, proven_report] = [&old, &proven].map(|id| world.reregistration_of(id));
-    world.fail_over();
-    assert!(admits_unproven(&mut world, &old, peer(old_link), &old_report));
-    world.registry.apply(mesos_registry::Operation::CloseHostnameExemptions).unwrap();
-    world.input(Input::PingsTimedOut(old.clone()));
+    let mut exemption = ext::HostnameExemption::default();
+    exemption.agent_id = old.clone();
+    exemption.hostname = old_report.slave.hostname.clone();
+    exemption.ip = peer(old_link).ip;
+    let mut stored = ext::RegistryHandover::default();
+    let handover = stored.handover.insert(ext::Handover::default());
+    handover.master_id = world.registry.master().map(|master| master.id.clone());
+    handover.hostname_exemptions.push(exemption);
+    let bytes = [world.registry.encode(), mesos_api::protobuf::encode(&stored)].concat();
+    world.registry = mesos_registry::Registry::decode(&bytes).unwrap();
 
     world.fail_over();
     assert!(!admits_unproven(&mut world, &proven, peer(proven_link), &proven_report));

@@ -14,24 +14,22 @@ use crate::rollout::{Progress, RolloutState};
 use crate::step::Step;
 use crate::task::Task;
 
-/// The variants are part of the stored format.
+/// The variants and their aliases are part of the stored format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Evidence {
     /// No task has started or stopped for the change.
     #[default]
     None,
     /// None of the latest new tasks was reliably healthy, or an old task was stopped and none has started.
+    #[serde(alias = "Revoked")]
     NotHealthy,
     /// One was healthy, and not in a crash loop, when the rollout had this number of failures.
     Healthy { failures: u32 },
     /// One was lost while the job server or the master was down, so its last health is unknown.
+    #[serde(alias = "MayHavePassed")]
     Unconfirmed,
     /// One has passed its observation.
     Passed,
-    /// One may have done so under a server of 0.1.2, which does not record that. See `provisional`.
-    MayHavePassed,
-    /// It had succeeded on that doubt, and has failed because none of the later tasks has passed.
-    Revoked,
 }
 
 impl Instance {
@@ -43,7 +41,7 @@ impl Instance {
 
     /// A version that keeps crashing is healthy between its crashes, so it counts only after its observation.
     pub(super) fn is_reliably_healthy(&self, revision: u64) -> bool {
-        // Release 0.1.2 stores no revision with an exit.
+        // A stored exit may lack its revision.
         let may_have_exited =
             self.last_exit.as_ref().is_some_and(|exit| [revision, 0].contains(&exit.revision));
         let keeps_crashing = self.failures >= CRASH_LOOP_FAILURES && may_have_exited;
@@ -54,7 +52,7 @@ impl Instance {
 impl Job {
     pub(super) fn collect_evidence(&mut self, pass: &Pass, inventory: &Inventory) {
         let earlier = self.header.evidence;
-        if matches!(earlier, Evidence::Passed | Evidence::Revoked) || !self.is_undecided_change() {
+        if earlier == Evidence::Passed || !self.is_undecided_change() {
             return;
         }
         let has_begun = !self.header.is_revision_stable()
@@ -63,8 +61,6 @@ impl Job {
         let current = || self.matching_instances(inventory).flat_map(|it| it.tasks_on_trial(revision));
         let evidence = if current().any(|task| task.has_served_for(pass.observation, pass.now)) {
             Evidence::Passed
-        } else if earlier == Evidence::MayHavePassed {
-            earlier
         } else if self.matching_instances(inventory).any(|it| it.is_reliably_healthy(revision)) {
             Evidence::Healthy { failures: self.header.rollout.failures }
         } else if current().next().is_some() || has_begun && earlier == Evidence::None {
@@ -129,7 +125,6 @@ impl Job {
             self.progress = Progress::new(step.now);
         } else if !has_failed {
             self.finish_rollout(step);
-            self.warn_if_provisional(step);
         } else if self.header.evidence == Evidence::Unconfirmed && step.now < deadline {
             step.wake_at(deadline);
         } else {
@@ -142,9 +137,8 @@ impl Job {
         let rollout = &self.header.rollout;
         match self.header.evidence {
             Evidence::None => rollout.failures > 0 || rollout.error.is_some(),
-            Evidence::NotHealthy | Evidence::Unconfirmed | Evidence::Revoked => true,
+            Evidence::NotHealthy | Evidence::Unconfirmed => true,
             Evidence::Healthy { failures } => rollout.failures > failures || rollout.error.is_some(),
-            Evidence::MayHavePassed => rollout.error.is_some(),
             Evidence::Passed => false,
         }
     }

@@ -47,9 +47,7 @@ impl Job {
     ) -> bool {
         let is_rolling_out = self.header.rollout.state.is_active();
         // A failed rollout still succeeds if its tasks pass.
-        let is_open = is_rolling_out
-            || self.header.rollout.state == RolloutState::Failed
-            || self.has_provisional_success();
+        let is_open = is_rolling_out || self.header.rollout.state == RolloutState::Failed;
         let is_stable = self.header.is_revision_stable();
         let mut is_observing = false;
         for (key, instance) in self.instances.iter_mut() {

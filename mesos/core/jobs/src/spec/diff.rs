@@ -2,10 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mesos_api::redact;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::Spec;
+use super::{Problem, Spec};
+
+/// Stands for a secret, as it does in a redacted URI.
+const MASK: &str = "***";
 
 /// A changed field. `null` means that it is not set.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -24,18 +28,56 @@ impl Spec {
         let mut spec = self.clone();
         for secret in spec.secrets.values_mut() {
             if let Some(value) = &mut secret.value {
-                "***".clone_into(value);
+                MASK.clone_into(value);
             }
         }
         for uri in &mut spec.uris {
-            *uri = mesos_api::redact::uri(uri).into_owned();
+            *uri = redact::uri(uri).into_owned();
         }
         let of_health = spec.health.iter_mut().flat_map(|check| &mut check.headers);
         let of_readiness = spec.readiness.iter_mut().flat_map(|check| &mut check.headers);
         for (_, value) in of_health.chain(of_readiness).filter(|(name, _)| is_secret_header(name)) {
-            "***".clone_into(value);
+            MASK.clone_into(value);
         }
         spec
+    }
+
+    /// Reverses [`redacted`](Self::redacted): each mask gets the secret that it hides in the job's `current` definition.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a mask stands for no secret of that definition, so that it is never stored as one.
+    pub fn unmask(&mut self, current: &Self) -> Result<(), Problem> {
+        let restore = |value: &mut String, stored: Option<&String>, field: String| {
+            let missing =
+                || Problem::new(field, "is masked, and the job has no such secret; write its value");
+            value.clone_from(stored.ok_or_else(missing)?);
+            Ok(())
+        };
+        for (name, secret) in &mut self.secrets {
+            if let Some(value) = secret.value.as_mut().filter(|value| *value == MASK) {
+                let stored = current.secrets.get(name).and_then(|secret| secret.value.as_ref());
+                restore(value, stored, format!("secrets.{name}.value"))?;
+            }
+        }
+        // The rest of a URI must be unchanged, so that its secret reaches no other server.
+        let mut unused: Vec<_> = current.uris.iter().collect();
+        for (index, uri) in self.uris.iter_mut().enumerate().filter(|(_, uri)| has_mask(uri)) {
+            let position = unused.iter().position(|stored| redact::uri(stored) == **uri);
+            restore(uri, position.map(|position| unused.remove(position)), format!("uris[{index}]"))?;
+        }
+        let health = self.health.as_mut().map(|check| &mut check.headers);
+        let readiness = self.readiness.as_mut().map(|check| &mut check.headers);
+        for (table, headers, stored) in [
+            ("health", health, current.health.as_ref().map(|check| &check.headers)),
+            ("readiness", readiness, current.readiness.as_ref().map(|check| &check.headers)),
+        ] {
+            let all = headers.into_iter().flatten();
+            for (name, value) in all.filter(|(name, value)| is_secret_header(name) && *value == MASK) {
+                restore(value, stored.and_then(|it| it.get(name)), format!("{table}.headers.{name}"))?;
+            }
+        }
+        Ok(())
     }
 
     pub(crate) fn differences(&self, new: &Self) -> Vec<Difference> {
@@ -55,6 +97,12 @@ impl Spec {
             })
             .collect()
     }
+}
+
+/// Returns whether a URI has a mask in the place of its login or of a secret parameter.
+fn has_mask(uri: &str) -> bool {
+    let probe = uri.replace("://***@", "://user:password@").replace("=***", "=value");
+    probe != uri && redact::uri(&probe).contains(MASK)
 }
 
 fn is_secret_header(name: &str) -> bool {

@@ -12,7 +12,7 @@ const NAME_BYTES_MAX: usize = 128;
 const PATH_BYTES_MAX: usize = 4096;
 
 /// A set of defaults.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(with = "u8"))]
 pub enum Edition {
     /// Images run as in Mesos.

@@ -30,7 +30,7 @@ impl Spec {
     }
 
     /// Returns a warning about the variables that a shell may not pass on.
-    pub fn dropped_variables(&self) -> Option<String> {
+    fn dropped_variables(&self) -> Option<String> {
         let mut names = BTreeSet::new();
         for (_, program) in self.programs().filter(|(_, program)| program.command.is_some()) {
             let own = program.own_env.into_iter().flat_map(BTreeMap::keys);

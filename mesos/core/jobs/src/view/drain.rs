@@ -29,10 +29,8 @@ pub struct DrainVerdict {
     /// The services that it would interrupt.
     pub interruptions: Vec<Interruption>,
     /// Each job that has a task on the agents.
-    #[serde(default)]
     pub effects: Vec<DrainEffect>,
     /// The services that have not finished moving off the agents. They may have no task there any more.
-    #[serde(default)]
     pub moves: Vec<Move>,
 }
 
@@ -45,7 +43,6 @@ pub struct Move {
     /// The number of its moving instances whose new task has not been healthy for `healthy_for` yet.
     pub instances: usize,
     /// Their indices.
-    #[serde(default)]
     pub indices: Vec<u32>,
     /// What keeps an instance from running.
     pub problem: Option<String>,
@@ -95,7 +92,6 @@ pub struct Interruption {
     /// Whether its volumes keep a migration from preventing this.
     pub is_pinned: bool,
     /// Whether `breaks_min_healthy` may be wrong, because the state of the tasks on other agents is not known.
-    #[serde(default)]
     pub is_in_doubt: bool,
 }
 

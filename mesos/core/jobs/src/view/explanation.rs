@@ -171,7 +171,7 @@ impl Scheduler {
         all.into_iter().take(LISTED_EVENTS_MAX).map(render).collect()
     }
 
-    /// Serves the instances whose events an older server has dropped, and tasks that have yet to become healthy.
+    /// Serves the instances that have no stored events, and tasks that have yet to become healthy.
     fn output_of(&self, row: &InstanceStatus) -> Option<OutputLocation> {
         if let Some((task, agent)) = row.task_id.as_ref().zip(row.agent_id.clone()) {
             return self.locate(task, &StoredSandbox { agent, is_group: row.is_group, member: None });

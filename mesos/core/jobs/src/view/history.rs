@@ -99,8 +99,7 @@ impl Scheduler {
                 "job '{name}' has no stored version {number}; see 'mesos job history {name}'"
             ))
         })?;
-        let spec = Spec { keep_count: version.keeps_count, ..Spec::clone(&version.spec) };
-        Ok(Definition { version: number, file: spec.to_file() })
+        Ok(Definition { version: number, file: version.as_written().to_file() })
     }
 
     /// Returns the stored versions of a job.

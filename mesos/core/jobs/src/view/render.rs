@@ -43,7 +43,7 @@ impl Scheduler {
         };
         Ok(Status {
             summary: self.summary(job),
-            spec: job.spec().redacted(),
+            spec: job.header.current.as_written().redacted(),
             full_spec: None,
             versions,
             used_by: self.users_of(name, visible).map(|user| user.name.clone()).collect(),
@@ -211,7 +211,7 @@ impl Job {
     }
 
     fn last_result(&self) -> Option<Run> {
-        // An older server does not record it.
+        // A log of format 1 may lack it.
         let has_result = |run: &&Run| matches!(run.state, RunState::Succeeded | RunState::Failed);
         self.header.last_result.or_else(|| self.header.runs.iter().rfind(has_result).copied())
     }

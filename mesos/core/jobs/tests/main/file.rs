@@ -180,6 +180,54 @@ fn plan_and_status_show_no_secret() {
     assert!(!format!("{plan:?} {:?}", harness.status()).contains("hidden"));
 }
 
+const WITH_SECRETS: &str = "edition = 2; command = 'a'; keep_count = true; priority = 7; update.stop_first = true; \
+    secrets.KEY.value = 'hidden1'; uris = ['https://me:hidden2@host/a', 'https://host/b?token=hidden3', 'https://host/b?token=hidden4']; \
+    ports.http = 0; health = { port = 'http', path = '/', headers = { Authorization = 'hidden5' } }";
+
+fn read_spec(harness: &Harness) -> Spec {
+    Spec::parse(&serde_json::to_string(&harness.status().spec).unwrap()).unwrap()
+}
+
+#[test]
+fn spec_that_is_read_and_applied_again_loses_nothing() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(WITH_SECRETS).run(30).fail_over(0).run(5);
+    let file = |harness: &Harness| harness.scheduler.definition("job", None, &|_| true).unwrap();
+    let before = file(&harness);
+    assert!(before.file.contains("edition = 2") && before.file.contains("keep_count = true"), "{before:?}");
+
+    harness.change(Change::apply(read_spec(&harness))).run(30);
+    assert_eq!(file(&harness), before);
+    let plan = harness.scheduler.plan(&spec(WITH_SECRETS), Volumes::MustStay, &|_| true).unwrap();
+    assert_eq!(plan.differences, []);
+
+    let edited = Spec { command: Some("b".to_owned()), ..read_spec(&harness) };
+    harness.change(Change::apply(edited)).run(60);
+    let plan = harness.scheduler.plan(&spec(WITH_SECRETS), Volumes::MustStay, &|_| true).unwrap();
+    assert_eq!(Vec::from_iter(plan.differences.iter().map(|it| &it.field)), ["command"]);
+}
+
+#[test]
+fn mask_that_stands_for_no_secret_is_refused() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(WITH_SECRETS).run(30);
+    for (name, lines, field) in [
+        ("other", "secrets.KEY.value = '***'", "secrets.KEY.value"),
+        ("job", "secrets.OTHER.value = '***'", "secrets.OTHER.value"),
+        ("job", "uris = ['https://***@elsewhere/a']", "uris[0]"),
+        ("job", "uris = ['https://host/c?token=***']", "uris[0]"),
+        (
+            "job",
+            "ports.http = 0; readiness = { port = 'http', path = '/', headers = { Authorization = '***' } }",
+            "readiness.headers.Authorization",
+        ),
+    ] {
+        let refusal = harness.refusal(name, &format!("command = 'a'; {lines}")).to_string();
+        assert!(refusal.starts_with(&format!("{field}: is masked")), "{refusal}");
+    }
+    harness.apply("command = 'a'; uris = ['https://host/***']; env.STARS = '***'");
+}
+
 #[test]
 fn change_requires_permission_for_the_old_and_the_new_definition() {
     let mut harness = Harness::new(&["a"]);

@@ -266,8 +266,6 @@ impl Harness {
             self.publish(output.discovery);
             if output.entry.is_empty() {
                 assert!(output.effects.is_empty(), "effects without a log entry");
-            } else if output.must_compact {
-                self.log = vec![self.scheduler.snapshot().encode()];
             } else {
                 self.log.push(output.entry.encode());
             }

@@ -516,7 +516,7 @@ fn system_update_does_not_rely_on_a_task_that_is_healthy_between_crashes() {
 }
 
 #[test]
-fn rollout_waits_for_any_inactive_agent_of_a_0_1_2_master_until_that_is_upgraded() {
+fn rollout_waits_for_any_inactive_agent_of_a_master_without_the_directory_until_that_is_upgraded() {
     use RolloutState::{InProgress, Succeeded};
     for kind in ["kind = 'system'", "count = 1"] {
         for (condition, outcome) in

@@ -1,4 +1,4 @@
-//! Agents and servers of other releases, and what a server keeps from earlier times.
+//! Agents that lack features, and what a server keeps from earlier times.
 
 use std::time::Duration;
 
@@ -8,7 +8,6 @@ use mesos_resources::Resources;
 use mesos_task_options::features::Feature;
 
 use crate::harness::{Condition, Harness};
-use crate::services::running;
 use crate::volumes::{database, started};
 
 const WITH_FILE: &str = "command = 'two'; count = 2; files = [{ path = 'conf', template = 'x' }]";
@@ -50,47 +49,6 @@ fn update_that_no_agent_supports_is_refused_and_stops_no_task() {
         refusal.contains("no agent can run this version") && refusal.ends_with("on 2 agents"),
         "{refusal}"
     );
-}
-
-/// Returns whether the log has a key outside the field that older servers ignore.
-fn shows(harness: &Harness, key: &str) -> bool {
-    harness.log.iter().any(|entry| {
-        let mut records: Vec<serde_json::Value> = serde_json::from_slice(entry).unwrap();
-        for header in records.iter_mut().filter_map(|record| record.pointer_mut("/Job/1")) {
-            header
-                .as_object_mut()
-                .unwrap()
-                .retain(|field, _| !["newer_history", "history_of_0_1_3"].contains(&&**field));
-        }
-        serde_json::to_string(&records).unwrap().contains(&format!("\"{key}\":"))
-    })
-}
-
-#[test]
-fn log_has_no_newer_key_once_no_job_uses_one() {
-    const NEWER: &str = "command = 'one'; count = 2; ports.http = 0; restart.unreachable_delay = '5m'";
-    let mut harness = running(&["a", "b"], 2);
-    harness.apply(NEWER).run(30);
-    assert!(shows(&harness, "unreachable_delay"));
-    harness.apply("command = 'two'; count = 2").run(60);
-    assert!(!shows(&harness, "unreachable_delay"));
-    assert_eq!(harness.fail_over(0).status().versions, [1, 2, 3]);
-
-    harness.change(Change::Rollback { version: None, volumes: Default::default() }).run(60);
-    assert!(shows(&harness, "unreachable_delay"));
-    harness.change(Change::Stop { purge: true }).run(30);
-    assert!(!shows(&harness, "unreachable_delay"));
-
-    harness
-        .apply(
-            &database(1, "path = '/var/db', id = 'rows'")
-                .replace("command = 'one'", "command = 'one'; image = 'db'"),
-        )
-        .run(30);
-    harness.change(Change::Stop { purge: true }).run(30);
-    assert!(!shows(&harness, "image_path"));
-    harness.fail_over(0).apply(&database(1, "path = 'rows'")).run(30);
-    assert_eq!((harness.state(), harness.volumes().len()), (JobState::Running, 1));
 }
 
 #[test]
@@ -159,14 +117,4 @@ fn run_is_repeated_after_a_wrong_clock_only_beyond_the_tolerated_skew() {
         harness.run(300);
         assert_eq!(harness.launches().len(), 3 + repeats, "skew of {skew} s");
     }
-}
-
-#[test]
-fn log_has_no_key_of_this_release_once_no_job_uses_one() {
-    let mut harness = running(&["a", "b"], 1);
-    harness.apply("command = 'one'; priority = 1; restart.unreachable_delay = 1").run(30);
-    assert!(shows(&harness, "priority"));
-    harness.apply("command = 'one'; restart.unreachable_delay = 1").run(30);
-    assert!(!shows(&harness, "priority"));
-    assert_eq!(harness.fail_over(0).status().versions, [1, 2, 3]);
 }

@@ -43,6 +43,7 @@ pub(crate) enum Route {
 pub(crate) struct Observation {
     pub(crate) clock: Fact<ClockOffset>,
     pub(crate) version: Fact<Version>,
+    pub(crate) is_unsupported_release: bool,
     pub(crate) settings: Fact<Settings>,
     pub(crate) metrics: Fact<Metrics>,
 }
@@ -145,7 +146,15 @@ impl Observation {
             within(timeout.saturating_mul(SECURITY_REQUESTS), examine_as(role, api)),
             within(timeout, metrics(api))
         );
-        Ok(Self { clock, version, settings: settings.map_err(reason), metrics: metrics.map_err(reason) })
+        let lacks_release = version.as_ref().is_ok_and(|it| it.release.is_none());
+        let is_unsupported_release = lacks_release && crate::release::is_unsupported(api).await;
+        Ok(Self {
+            clock,
+            version,
+            is_unsupported_release,
+            settings: settings.map_err(reason),
+            metrics: metrics.map_err(reason),
+        })
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) fn judge(cluster: &Cluster) -> Vec<Finding> {
     findings.collect()
 }
 
-/// Releases up to 0.1.2 report only the version of the API, so the commit or else the build date must match too.
+/// Builds from different sources can have the same numbers, so the commit or else the build date must match too.
 fn is_same_build(one: &Version, other: &Version) -> bool {
     let is_same_source = match (&one.git_sha, &other.git_sha) {
         (Some(one), Some(other)) => one == other,

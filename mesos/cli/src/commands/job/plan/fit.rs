@@ -14,7 +14,6 @@ use mesos_task_options::features::Feature;
 
 use crate::agent_directory;
 use crate::api::Api;
-use crate::args::Master;
 use crate::commands::agent_name;
 
 pub(super) struct Fit {
@@ -96,14 +95,6 @@ fn unchecked(spec: &Spec) -> Vec<String> {
     }
     items.push("the master authorizes the job server for this user and role".to_owned());
     items
-}
-
-/// Describes what all matching agents lack, if none can run the job.
-pub(super) async fn general_lack(master: &Master, spec: &Spec) -> Option<String> {
-    let master = Api::master(master).await.ok()?;
-    let mut agents = agent_name::agents(&master).await.ok()?;
-    let lack = keep_supporting_agents(&master, spec, &mut agents, &mut Vec::new()).await;
-    lack.filter(|_| !agents.iter().any(|agent| Capacity::matches(spec, agent)))
 }
 
 /// Removes the agents that lack a feature, and describes them if there are any.

@@ -22,7 +22,7 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(3600);
 /// The reason that an update has failed.
 #[derive(Debug, thiserror::Error)]
 enum UpdateError {
-    /// The daemon reports a lost master elsewhere, and a master of an earlier release lacks the routes.
+    /// The daemon reports a lost master elsewhere, and a master that is starting lacks the routes.
     #[error("no response from the leading master: {0}")]
     Unavailable(String),
     #[error("the leading master refused the request: {0}")]
@@ -94,8 +94,7 @@ impl Follower {
         let own = self.directory.status().policy;
         let mut theirs = self.exchange(leader, own.revision, None).await?;
         let interval = theirs.interval;
-        let differs =
-            theirs.revision != own.revision || theirs.digest.as_ref().is_some_and(|it| *it != own.digest);
+        let differs = theirs.revision != own.revision || theirs.digest.as_ref() != Some(&own.digest);
         if !differs {
             return Ok(interval);
         }
@@ -106,7 +105,6 @@ impl Follower {
         match (self.directory.policy_after(0), theirs.policy) {
             (None, None) => {}
             (Some(mine), None) => drop(self.exchange(leader, own.revision, Some(mine)).await?),
-            // A master of an earlier release would take any policy with a higher revision.
             (Some(mine), Some(theirs)) if follows(&mine, &theirs) => {
                 self.exchange(leader, own.revision, Some(mine)).await?;
             }

@@ -1,4 +1,4 @@
-//! A migration of a job that release 0.1.2 could run succeeds as it did there, unless it leaves a service down.
+//! A migration of a job without `update.stop_first` succeeds once its tasks have left, unless it leaves a service down.
 
 use std::time::Duration;
 

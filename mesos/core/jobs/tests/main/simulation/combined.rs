@@ -10,7 +10,7 @@ use files::{JOBS, Lines};
 use mesos_api::v1::{TaskState, TaskStatus};
 use mesos_jobs::spec::{Kind, Promotion, document};
 use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Event, Parameters, Release, RolloutState, Spec, Volumes};
+use mesos_jobs::{Change, Event, Parameters, RolloutState, Spec, Volumes};
 use mesos_resources::Resources;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
@@ -111,10 +111,13 @@ impl Operator<'_> {
         let name = name_of(&change);
         let before = self.status(job);
         if let Some(status) = &before {
-            let sent = status.clone().with_released_spec();
-            let newer_keys = sent.spec.keys_after(Release::V0_1_2);
-            assert!(newer_keys.iter().all(|key| key.contains("syntax")), "the API sends {newer_keys:?}");
-            assert_eq!(sent.with_full_spec(), *status);
+            let read = Spec::parse(&serde_json::to_string(&status.spec).unwrap());
+            // Scaling can set a count that a file may not have.
+            assert!(
+                read.as_ref()
+                    .map_or_else(|error| error.field == "update.min_healthy", |it| *it == status.spec),
+                "{read:?}"
+            );
         }
         let outcome = self.simulation.harness.try_change(job, change);
         self.record(&format!("{job}: {name} {text}: {outcome:?}"));
