@@ -23,8 +23,8 @@ use bench_support::synthetic::Agents;
 use libprocess::Node;
 use mesos_api::v1::MasterInfo;
 use mesos_coordination::{StandaloneContender, StandaloneDetector};
+use mesos_job_api::{Change, Spec};
 use mesos_job_server::{Election, Flags, Parts, Server};
-use mesos_jobs::{Change, Spec};
 use mesos_log::{Log, Network, Options};
 use mesos_master::Master;
 

@@ -9,8 +9,8 @@ use bench_support::client::{Client, Request};
 use bench_support::synthetic::Agents;
 use futures::future::join_all;
 use libprocess::Node;
+use mesos_job_api::{Change, Spec};
 use mesos_job_server::{Flags, Server};
-use mesos_jobs::{Change, Spec};
 use mesos_master::Master;
 use serde_json::{Value, json};
 

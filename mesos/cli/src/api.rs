@@ -13,8 +13,8 @@ use mesos_api::media::RECORDIO;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{agent, master};
 use mesos_api::{ContentType, Message};
-use mesos_jobs::ErrorCode;
-use mesos_jobs::spec::Problem;
+use mesos_job_api::ErrorCode;
+use mesos_job_api::spec::Problem;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::address::Address;

@@ -1,9 +1,9 @@
 //! Generates the OpenAPI files from the route tables of running daemons, and checks real responses against them.
 //!
-//! The job API's schemas come from `mesos-jobs`. The other endpoints write their JSON directly, and their schemas
+//! The job API's schemas come from `mesos-job-api`. The other endpoints write their JSON directly, and their schemas
 //! are in `openapi/schemas.json`. `MESOS_UPDATE_PAGES=1` overwrites the files.
 
-use mesos_jobs::ErrorCode;
+use mesos_job_api::ErrorCode;
 use serde_json::{Map, Value, json};
 
 use crate::harness::{Cluster, Shell, get_json, interpreter, transcript, until};
@@ -35,7 +35,8 @@ const UNDESCRIBED: [&str; 18] = [
 ];
 
 fn schemas() -> Map<String, Value> {
-    let derived = std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../core/jobs/schemas.json")).unwrap();
+    let derived =
+        std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../core/job-api/schemas.json")).unwrap();
     let mut all: Map<String, Value> = serde_json::from_slice(&derived).unwrap();
     let written: Map<String, Value> = serde_json::from_str(include_str!("openapi/schemas.json")).unwrap();
     // The job API and the agent both have a `Volume`.

@@ -12,9 +12,10 @@ use mesos_daemon::requests::{self, Audit};
 use mesos_daemon::security::effective_flags;
 use mesos_daemon::webui;
 use mesos_discovery::DEAD_PORTS_HEADER;
-use mesos_jobs::spec::FILE_BYTES_MAX;
-use mesos_jobs::view::{DrainQuery, Endpoint, Status};
-use mesos_jobs::{Change, Error, ErrorCode, Permission, Scheduler, Spec, Volumes};
+use mesos_job_api::spec::FILE_BYTES_MAX;
+use mesos_job_api::view::{DrainQuery, Endpoint, Status};
+use mesos_job_api::{Change, ErrorCode, Spec, Volumes};
+use mesos_jobs::{Error, Permission, Scheduler};
 use serde_json::{Value, json};
 use stout::Time;
 

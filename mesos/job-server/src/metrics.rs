@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use libprocess::metrics::{Described, Gauge, Metrics};
-use mesos_jobs::RunState;
-use mesos_jobs::view::{JobState, Summary};
+use mesos_job_api::RunState;
+use mesos_job_api::view::{JobState, Summary};
 
 const ELECTED: &str = "jobs/elected";
 const DISCONNECTED: &str = "jobs/master_disconnected";

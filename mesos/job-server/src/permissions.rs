@@ -9,8 +9,9 @@ use libprocess::http::{Request, Response};
 use mesos_access::{Action, Object, Subject};
 use mesos_api::v1::FrameworkInfo;
 use mesos_auth::{Approvers, Authorizer, subject_of};
-use mesos_jobs::spec::Access;
-use mesos_jobs::{Error, ErrorCode, Spec};
+use mesos_job_api::spec::Access;
+use mesos_job_api::{ErrorCode, Spec};
+use mesos_jobs::Error;
 use parking_lot::Mutex;
 
 use crate::Rejection;

@@ -8,10 +8,9 @@ use std::time::Duration;
 
 use libprocess::{Context, Future, Process, Promise};
 use mesos_coordination::MasterContender;
-use mesos_jobs::view::AgentWait;
-use mesos_jobs::{
-    Change, Discovery, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler, Spec,
-};
+use mesos_job_api::view::AgentWait;
+use mesos_job_api::{Change, Rollout, Spec};
+use mesos_jobs::{Discovery, Effect, Event, InventoryError, Output, Permission, Scheduler};
 use stout::Time;
 use tracing::{error, info, warn};
 

@@ -2,8 +2,9 @@
 
 use libprocess::http::{Request, Response};
 use mesos_daemon::requests;
-use mesos_jobs::spec::Problem;
-use mesos_jobs::{Error, ErrorCode};
+use mesos_job_api::ErrorCode;
+use mesos_job_api::spec::Problem;
+use mesos_jobs::Error;
 use serde::Serialize;
 
 use crate::Rejection;

@@ -20,7 +20,7 @@ mod top;
 
 use std::process::ExitCode;
 
-use mesos_jobs::Change;
+use mesos_job_api::Change;
 
 use super::show;
 use crate::args::job::Job;

@@ -7,7 +7,7 @@ use anyhow::{Result, anyhow};
 use mesos_api::ext::v1::response::list_absent_agents::agent::State;
 use mesos_api::v1::FrameworkId;
 use mesos_api::v1::master::Call;
-use mesos_jobs::view::BrokenJob;
+use mesos_job_api::view::BrokenJob;
 use serde::Serialize;
 use serde_json::json;
 use tokio::time::timeout;

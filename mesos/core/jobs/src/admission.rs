@@ -8,15 +8,16 @@ mod owners;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::change::{Change, Volumes};
+use mesos_job_api::spec::{Edition, INSTANCES_MAX, ImageUser, Kind, Problem, Source, Spec, Volume};
+use mesos_job_api::view::Plan;
+use mesos_job_api::{Change, Volumes};
+
 use crate::error::{Error, require};
 use crate::header::Goal;
 use crate::instance::InheritedVolumes;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
-use crate::spec::{Edition, INSTANCES_MAX, ImageUser, Kind, Problem, Source, Spec, Volume};
 use crate::versions::Tasks;
-use crate::view::Plan;
 
 const JOBS_MAX: usize = 10_000;
 /// The limit for all stored definitions, which must fit into one log entry.

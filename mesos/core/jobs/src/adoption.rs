@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::{self, TaskStatus};
+use mesos_job_api::spec::Kind;
+use mesos_job_api::{RolloutState, Run, Volumes};
 use mesos_task_options::labels::{self, OPTIONS_LABEL};
 use stout::Time;
 
-use crate::change::Volumes;
 use crate::header::Goal;
 use crate::instance::{InheritedVolumes, Key};
 use crate::inventory::Inventory;
@@ -15,9 +16,6 @@ use crate::launch::{
     DEFINITION_LABEL, GROUP_LABEL, RUN_COUNT_LABEL, RUN_PARAMETERS_LABEL, RUN_TIME_LABEL,
     VERSION_STAMP_LABEL, fingerprint,
 };
-use crate::rollout::RolloutState;
-use crate::run::Run;
-use crate::spec::Kind;
 use crate::state::Identity;
 use crate::step::Step;
 use crate::task::{Presence, StoredTask, Task, TaskName};

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mesos_job_api::spec::Kind;
 use mesos_task_options::messages::{EDITED_FILES, OWN_INSTANCES};
 use stout::Time;
 
 use crate::header::Goal;
 use crate::job::Job;
-use crate::spec::Kind;
 
 type Names = BTreeSet<String>;
 

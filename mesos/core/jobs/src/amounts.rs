@@ -2,9 +2,9 @@
 
 use std::ops::{Add, Sub};
 
+use mesos_job_api::spec::Spec;
 use serde::{Deserialize, Serialize};
 
-use crate::spec::Spec;
 use crate::task::Task;
 
 /// The order of the amounts, which is part of the stored format.

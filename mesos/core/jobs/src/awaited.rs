@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use mesos_api::ext::v1::agent_directory::agent::State;
+use mesos_job_api::view::{AgentWait, AwaitedAgent};
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
@@ -18,7 +19,6 @@ use crate::rollout::Progress;
 use crate::run::time_of;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
-use crate::view::{AgentWait, AwaitedAgent};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use mesos_job_api::spec::{Kind, Missed, Overlap, Schedule};
+use mesos_job_api::{FailedTask, Parameters, RolloutState, Run, RunState};
 use stout::Time;
 
 use crate::error::{Error, require};
 use crate::events::StopReason;
 use crate::header::{Goal, Header, Unknown};
-use crate::instance::{Outcome, Wait};
+use crate::instance::{Key, Outcome, Wait};
 use crate::job::Job;
-use crate::rollout::{FailedTask, RolloutState};
-use crate::run::{Parameters, Run, RunState, time_of};
-use crate::spec::{Kind, Missed, Overlap, Schedule};
+use crate::run::time_of;
 use crate::step::Step;
 
 /// The number of seconds after which a run counts as missed.
@@ -177,7 +177,7 @@ impl Job {
     fn advance_instances(&mut self, run: &mut Run, step: &mut Step) {
         self.add_instances(run.number, run.count);
         let unknown = self.header.partly_known_runs.get(&run.number).copied();
-        for (_, instance) in self.instances.range_mut(run.keys()) {
+        for (_, instance) in self.instances.range_mut(Key::of_run(run)) {
             if instance.outcome == Some(Outcome::Succeeded) {
                 instance.stop_all(StopReason::RunEnded, step);
             } else if instance.tasks.is_empty() {
@@ -192,7 +192,7 @@ impl Job {
             }
             instance.kill_drained(Duration::ZERO, step);
         }
-        let outcomes = || self.instances.range(run.keys()).map(|(_, instance)| instance.outcome);
+        let outcomes = || self.instances.range(Key::of_run(run)).map(|(_, instance)| instance.outcome);
         if outcomes().any(|outcome| outcome.is_none()) {
             return;
         }
@@ -214,14 +214,14 @@ impl Job {
     }
 
     fn stop_instances(&mut self, run: &Run, step: &mut Step) {
-        for (_, instance) in self.instances.range_mut(run.keys()) {
+        for (_, instance) in self.instances.range_mut(Key::of_run(run)) {
             instance.stop_all(StopReason::RunEnded, step);
             instance.kill_drained(Duration::ZERO, step);
         }
     }
 
     pub(crate) fn has_tasks(&self, run: &Run) -> bool {
-        self.instances.range(run.keys()).any(|(_, instance)| !instance.tasks.is_empty())
+        self.instances.range(Key::of_run(run)).any(|(_, instance)| !instance.tasks.is_empty())
     }
 
     pub(crate) fn next_run(&self) -> Option<i64> {
@@ -300,7 +300,7 @@ impl Job {
 
     /// Returns the ended runs that have instances, apart from the latest few.
     pub(crate) fn older_runs(&self) -> impl Iterator<Item = &Run> {
-        let has_instances = |run: &Run| self.instances.range(run.keys()).next().is_some();
+        let has_instances = |run: &Run| self.instances.range(Key::of_run(run)).next().is_some();
         let ended = self.header.runs.iter().rev().filter(move |run| !run.is_active() && has_instances(run));
         ended.skip(DETAILED_RUNS)
     }
@@ -311,7 +311,9 @@ impl Job {
         let forgotten: Vec<_> = self.older_runs().filter(is_forgotten).map(|run| run.number).collect();
         self.remove_instances(|key| forgotten.contains(&key.run));
         let is_kept = |run: &Run| {
-            run.number >= first_listed || run.is_active() || self.instances.range(run.keys()).next().is_some()
+            run.number >= first_listed
+                || run.is_active()
+                || self.instances.range(Key::of_run(run)).next().is_some()
         };
         let unlisted: Vec<_> = self.header.runs.iter().filter(|run| !is_kept(run)).copied().collect();
         for run in unlisted {

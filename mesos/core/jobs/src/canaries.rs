@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use mesos_job_api::RolloutState;
+use mesos_job_api::spec::Promotion;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
@@ -10,8 +12,7 @@ use crate::header::{Header, Version};
 use crate::instance::Key;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::rollout::{Progress, RolloutState};
-use crate::spec::Promotion;
+use crate::rollout::Progress;
 use crate::step::Step;
 use crate::task::Task;
 

@@ -2,12 +2,12 @@
 
 use mesos_api::v1;
 use mesos_api::v1::master::response::get_agents::Agent;
+use mesos_job_api::spec::{Kind, Spec};
 use mesos_resources::Resources;
 use serde::Serialize;
 
 use crate::fit::{Attributes, Available, Request};
 use crate::shortage::{Misfit, Shortage};
-use crate::spec::{Kind, Spec};
 
 /// How many instances of a job fit on some agents.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

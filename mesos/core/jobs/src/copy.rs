@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use mesos_job_api::spec::Spec;
 use stout::Time;
 
 use crate::header::Goal;
-use crate::spec::Spec;
 use crate::state::{Entry, Identity, State};
 
 /// A job as a log describes it.

@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use mesos_job_api::spec::Kind;
 use stout::Time;
 
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
-use crate::spec::Kind;
 
 /// How often a paused job checks for the release.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(250);

@@ -1,46 +1,15 @@
 //! What has recently happened to an instance.
 
+use mesos_job_api::spec::is_default;
+use mesos_job_api::view::EventKind;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::instance::Instance;
-use crate::spec::is_default;
 use crate::task::Task;
 
 /// The number of events that an instance keeps.
 pub const EVENTS_MAX: usize = 12;
-
-/// The kind of an event. The variants are part of the stored format.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-pub enum EventKind {
-    /// A task was sent to an agent.
-    Placed,
-    /// It runs, and passes its checks.
-    Healthy,
-    /// It fails a check, or a sidecar has failed.
-    Unhealthy,
-    /// The job server has begun to stop it.
-    Stopping,
-    /// It was killed.
-    Killed,
-    /// It has done its work.
-    Finished,
-    /// It has ended for any other reason.
-    Failed,
-    /// Its agent cannot be reached.
-    Unreachable,
-    /// An event of a newer server.
-    #[serde(other)]
-    Unknown,
-}
-
-impl std::fmt::Display for EventKind {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.serialize(f)
-    }
-}
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct StoredEvent {

@@ -7,12 +7,12 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use mesos_api::v1::scheduler::{Call, call};
+use mesos_job_api::spec::Spec;
 use mesos_task_options::messages::{EDITED_FILES, Edit, OWN_INSTANCES, Report, Service, ServiceTask};
 use stout::{Backoff, Time};
 
 use crate::job::Job;
 use crate::scheduler::Scheduler;
-use crate::spec::Spec;
 use crate::state::Entry;
 use crate::step::Step;
 use crate::task::{Phase, StoredTask, Task, TaskName};

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::resource::{DiskInfo, ReservationInfo, disk_info, reservation_info};
 use mesos_api::v1::{self, Attribute, DomainInfo};
+use mesos_job_api::spec::{EXECUTOR_RESOURCES, Requests, Size, Source, Spec, Volume};
 use mesos_resources::{Ranges, Resource, Resources, Scalar, Value};
 
 use crate::amounts::Amounts;
 use crate::launch::sandbox_mount;
 use crate::room::Room;
 use crate::shortage::Misfit;
-use crate::spec::{EXECUTOR_RESOURCES, Requests, Size, Source, Spec, Volume};
 use crate::task::Task;
 
 /// The number of free ports among which new tasks rotate.

@@ -3,16 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use mesos_job_api::spec::{Edition, Spec, is_default};
+use mesos_job_api::{Parameters, Rollout, RolloutState, Run};
 use serde::{Deserialize, Serialize};
 
 use crate::canaries::Canaries;
 use crate::digests::Digests;
 use crate::instance::Key;
 use crate::reused_numbers::NumbersAfterLoss;
-use crate::rollout::{Rollout, RolloutState};
-use crate::run::{Parameters, Run};
 use crate::service::Evidence;
-use crate::spec::{Edition, Spec, is_default};
 
 /// The number of earlier versions that are kept, besides those in use.
 const HISTORY_MAX: usize = 10;

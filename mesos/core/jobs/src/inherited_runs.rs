@@ -2,14 +2,14 @@
 
 use std::ops::Range;
 
+use mesos_job_api::spec::Kind;
+use mesos_job_api::{RolloutState, Run, RunState};
+
 use crate::adoption::Found;
 use crate::header::{Goal, Header, Unknown};
 use crate::instance::{Exit, Key, Outcome};
 use crate::job::Job;
 use crate::launch::fingerprint;
-use crate::rollout::RolloutState;
-use crate::run::{Run, RunState};
-use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
 
@@ -194,7 +194,7 @@ impl Job {
     pub(crate) fn end_forgotten_run(&mut self, run: &Run, exists: impl Fn(&Task) -> bool) {
         // A run that an earlier comparison has confirmed may be waiting for a retry.
         let mut is_in_doubt = self.header.edit().inherited_runs.insert(run.number);
-        for (_, instance) in self.instances.range_mut(run.keys()) {
+        for (_, instance) in self.instances.range_mut(Key::of_run(run)) {
             let forgotten = instance.edit().tasks.extract_if(.., |task| !exists(task)).last();
             // An adopted retry decides the outcome.
             if let Some(task) = forgotten.filter(|_| instance.tasks.is_empty()) {
@@ -204,7 +204,7 @@ impl Job {
             }
         }
         let ended =
-            self.instances.range(run.keys()).filter(|(_, instance)| instance.outcome.is_some()).count();
+            self.instances.range(Key::of_run(run)).filter(|(_, instance)| instance.outcome.is_some()).count();
         if is_in_doubt && !self.has_tasks(run) && ended < run.count as usize {
             for stored in self.header.edit().runs.iter_mut().filter(|stored| stored.number == run.number) {
                 stored.state = RunState::Canceled;

@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::time::Duration;
 
+use mesos_job_api::spec::{Spec, is_default};
+use mesos_job_api::view::EventKind;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
-use crate::events::{EventKind, StopReason, StoredEvent};
+use crate::events::{StopReason, StoredEvent};
 use crate::moves::Departure;
 use crate::room::Room;
-use crate::spec::{Spec, is_default};
 use crate::step::Step;
 use crate::task::{Phase, Task};
 use crate::tentative_pins::NewVolumes;

@@ -12,6 +12,7 @@ use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
 use mesos_api::v1::TimeInfo;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::master::response::{GetAgents, GetState};
+use mesos_job_api::spec::Spec;
 use mesos_task_options::features::Feature;
 use stout::Time;
 
@@ -19,7 +20,6 @@ use crate::fit::Attributes;
 use crate::quota::Quotas;
 use crate::scheduler::Effect;
 use crate::shortage::Misfit;
-use crate::spec::Spec;
 use crate::step::Step;
 
 /// The least time between two requests.

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use mesos_job_api::Volumes;
+use mesos_job_api::spec::{Kind, Spec};
 use stout::Time;
 
-use crate::change::Volumes;
 use crate::header::{Goal, Header, Version};
 use crate::instance::{Instance, Key, StoredInstance};
 use crate::instances::Instances;
@@ -14,7 +15,6 @@ use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
 use crate::shortage::Shortage;
-use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::{Phase, Task};
 use crate::tracked::Tracked;

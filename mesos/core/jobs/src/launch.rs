@@ -15,6 +15,9 @@ use mesos_api::v1::{
     self, CommandInfo, DiscoveryInfo, DurationInfo, Environment, KillPolicy, Labels, Port, Ports, TaskInfo,
     command_info, discovery_info, secret, value,
 };
+use mesos_job_api::spec::variables::Origin;
+use mesos_job_api::spec::{Interval, Program, Secret, Spec};
+use mesos_job_api::{Parameters, Run};
 use mesos_task_options::TaskOptions;
 use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL, STOPS_FIRST_LABEL};
 use sha2::{Digest, Sha256};
@@ -22,9 +25,6 @@ use sha2::{Digest, Sha256};
 use crate::digests::ImageChoice;
 use crate::fit::Shares;
 use crate::header::Version;
-use crate::run::{Parameters, Run};
-use crate::spec::variables::Origin;
-use crate::spec::{Interval, Program, Secret, Spec};
 use crate::task::Task;
 
 /// The labels by which a server without the log recognizes a task: the [`fingerprint`] of its definition, the time and

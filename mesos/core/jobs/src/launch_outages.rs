@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 
 use mesos_api::v1::TaskStatus;
 use mesos_api::v1::task_status::{Reason, Source};
+use mesos_job_api::spec::Spec;
 use stout::Time;
 
 use crate::instance::Key;
 use crate::job::Job;
 use crate::launch_failures::AVOIDANCE_TIME;
 use crate::shortage::Misfit;
-use crate::spec::Spec;
 use crate::task::{Phase, Presence, Task};
 use crate::update::Cause;
 

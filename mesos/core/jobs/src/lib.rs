@@ -1,6 +1,6 @@
 //! The model of the job framework, which runs services, batch jobs and schedules.
 //!
-//! A [`Scheduler`] takes [`Event`]s from the master and [`Change`]s from users. [`Scheduler::advance`] then returns
+//! A [`Scheduler`] takes [`Event`]s from the master and [`Change`](mesos_job_api::Change)s from users. [`Scheduler::advance`] then returns
 //! a log entry and the effects, which the caller must perform only after the entry is durable. A standby replays
 //! the entries into a [`State`].
 //!
@@ -24,7 +24,8 @@
 //! | `purged` | what the log keeps of removed jobs |
 //!
 //! ```
-//! use mesos_jobs::{Change, Scheduler, Spec, State};
+//! use mesos_job_api::{Change, Spec};
+//! use mesos_jobs::{Scheduler, State};
 //! use stout::Time;
 //!
 //! let spec = Spec::parse("name = 'web'\ncommand = 'sleep 1000'\ncount = 3")?;
@@ -90,11 +91,8 @@ mod round;
 mod run;
 mod run_numbers;
 mod scheduler;
-#[cfg(test)]
-mod schemas;
 mod service;
 mod shortage;
-pub mod spec;
 mod state;
 mod step;
 mod stop_first;
@@ -110,20 +108,17 @@ mod turns;
 mod unclaimed;
 mod update;
 mod versions;
-pub mod view;
+mod view;
 mod volumes;
 
 pub use admission::Permission;
 pub use capacity::Capacity;
-pub use change::{Change, Volumes};
 pub use copy::StoredJob;
 pub use discovery::Discovery;
-pub use error::{Error, ErrorCode};
+pub use error::Error;
+pub use events::EVENTS_MAX;
 pub use inventory::{ClusterView, InventoryError, Scope};
 pub use mesos_discovery::FRAMEWORK_LABEL;
 pub use mesos_task_options::labels::KILL_PENDING_LABEL;
-pub use rollout::{FailedTask, Rollout, RolloutState};
-pub use run::{Parameters, Run, RunState};
 pub use scheduler::{Effect, Event, Output, Scheduler};
-pub use spec::Spec;
 pub use state::{Entry, State};

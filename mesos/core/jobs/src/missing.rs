@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_job_api::Run;
+use mesos_job_api::spec::Kind;
 use stout::Time;
 
 use crate::header::Goal;
 use crate::instance::{Instance, Key, MissingTask, Outcome, Wait};
 use crate::job::Job;
-use crate::run::Run;
-use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::{Presence, Task};
 use crate::update::{Cause, Verdict};

@@ -6,15 +6,15 @@
 
 use std::time::Duration;
 
+use mesos_job_api::RolloutState;
+use mesos_job_api::spec::Kind;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
-use crate::rollout::RolloutState;
 use crate::service::CRASH_LOOP_FAILURES;
-use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
 

@@ -1,11 +1,11 @@
 //! The list of a job's own instances, ready or not, from which templates build the members of a cluster.
 
+use mesos_job_api::spec::Kind;
 use mesos_task_options::messages::ServiceTask;
 
 use crate::header::Header;
 use crate::instance::{Instance, Key};
 use crate::job::Job;
-use crate::spec::Kind;
 
 impl Header {
     /// Returns whether no version has worked yet. The first tasks then wait for a complete list.

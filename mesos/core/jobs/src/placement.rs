@@ -6,10 +6,12 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use mesos_job_api::spec::Spec;
+use mesos_job_api::view::EventKind;
 use stout::Time;
 
 use crate::amounts::Amounts;
-use crate::events::{EventKind, StoredEvent};
+use crate::events::StoredEvent;
 use crate::fit::{Claim, Request};
 use crate::header::Version;
 use crate::instance::{Instance, Key, Wait};
@@ -22,7 +24,6 @@ use crate::quota::{Charge, Outlook};
 use crate::returning::ReturningTasks;
 use crate::room::Room;
 use crate::shortage::Misfit;
-use crate::spec::Spec;
 use crate::step::Step;
 use crate::subscription::Subscription;
 use crate::task::{Phase, StoredTask, Task, TaskName};

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use mesos_job_api::spec::{Kind, Spec};
 use stout::Time;
 
 use crate::amounts::Amounts;
@@ -13,7 +14,6 @@ use crate::job::Job;
 use crate::offers::{Offered, Offers};
 use crate::placement::Placement;
 use crate::scheduler::Scheduler;
-use crate::spec::{Kind, Spec};
 
 /// The master may never offer the resources to the job's role, so an earmark lasts only this long, and then pauses.
 const EARMARK_TIME: Duration = Duration::from_secs(10);

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use mesos_api::ext::v1::{Amount, QuotaUsage, quota_usage};
+use mesos_job_api::spec::Spec;
 use stout::Time;
 
 use crate::amounts::{Amounts, thousandths};
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::shortage::Misfit;
-use crate::spec::Spec;
 
 /// The use of the quotas when the inventory was read.
 #[derive(Debug, Default)]

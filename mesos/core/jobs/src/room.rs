@@ -9,6 +9,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use mesos_job_api::spec::Spec;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
@@ -16,7 +17,6 @@ use crate::amounts::Amounts;
 use crate::instance::{Instance, Key, Outcome};
 use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
-use crate::spec::Spec;
 use crate::step::Step;
 use crate::task::{Phase, Task};
 

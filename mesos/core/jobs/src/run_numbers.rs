@@ -1,9 +1,10 @@
 //! Keeps the numbers of new runs apart from those of the runs that a log has lost.
 
+use mesos_job_api::{Run, RunState};
 use stout::Time;
 
+use crate::instance::Key;
 use crate::job::Job;
-use crate::run::{Run, RunState};
 
 /// How many run numbers a restore skips for the runs that were started by hand.
 const RUN_NUMBER_GAP: u64 = 1000;
@@ -14,7 +15,7 @@ fn run_number_by_time(now: Time) -> u64 {
 
 impl Job {
     pub(crate) fn has_started(&self, run: &Run) -> bool {
-        let mut instances = self.instances.range(run.keys());
+        let mut instances = self.instances.range(Key::of_run(run));
         instances.any(|(_, instance)| !instance.tasks.is_empty() || instance.last_exit.is_some())
     }
 

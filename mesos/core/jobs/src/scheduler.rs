@@ -10,13 +10,14 @@ use mesos_api::v1::{
     AgentId, ExecutorId, Filters, FrameworkId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskState,
     TaskStatus,
 };
+use mesos_job_api::Change;
+use mesos_job_api::spec::Spec;
 use stout::Time;
 
 use crate::adoption::Found;
 use crate::agenda::Agenda;
 use crate::amounts::Amounts;
 use crate::awaited::{Awaited, Hold};
-use crate::change::Change;
 use crate::discovery::Discovery;
 use crate::duplicate_volumes::Watch;
 use crate::files::Encoded;
@@ -32,7 +33,6 @@ use crate::recovery::Verification;
 use crate::returning::ReturningTasks;
 use crate::room::HeldRoom;
 use crate::run::time_of;
-use crate::spec::Spec;
 use crate::state::{Entry, Identity, Record, State};
 use crate::step::Step;
 use crate::stranded::Stranded;

@@ -10,13 +10,14 @@ mod unreported;
 
 use std::time::Duration;
 
+use mesos_job_api::RolloutState;
+use mesos_job_api::spec::Kind;
+
 use crate::drain_lock;
 use crate::events::StopReason;
 use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
 use crate::job::{Extent, Job, Standing};
-use crate::rollout::RolloutState;
-use crate::spec::Kind;
 use crate::step::Step;
 pub(crate) use evidence::Evidence;
 use pass::{Decision, Pass, Passes, Stage};

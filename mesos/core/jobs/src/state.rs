@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
+use mesos_job_api::spec::is_default;
 use serde::{Deserialize, Serialize};
 
 use crate::awaited::StoredWait;
 use crate::header::Header;
 use crate::instance::{Instance, Key};
 use crate::job::Job;
-use crate::spec::is_default;
 use crate::tracked::Tracked;
 
 /// All jobs, as the log describes them.

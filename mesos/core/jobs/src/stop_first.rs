@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use mesos_job_api::spec::{Kind, Spec};
 use stout::Time;
 
 use crate::amounts::Amounts;
@@ -18,7 +19,6 @@ use crate::moves::Departure;
 use crate::placement::Placement;
 use crate::room::Room;
 use crate::shortage::Misfit;
-use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::Task;
 use crate::turns::PLACEMENT_TIME;

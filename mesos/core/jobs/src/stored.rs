@@ -10,13 +10,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use serde::de::Error;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-use crate::spec::{
+use mesos_job_api::spec::{
     self, Edition, ImageUser, Interval, Kind, Missed, Mode, Network, OnChange, Overlap, Parameter, Port,
     Promotion, Protocol, Size, Source, Spec, is_default,
 };
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub(crate) fn serialize<S: Serializer>(spec: &Arc<Spec>, serializer: S) -> Result<S::Ok, S::Error> {
     Definition::from(Spec::clone(spec)).serialize(serializer)

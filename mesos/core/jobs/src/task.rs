@@ -5,12 +5,12 @@ use std::ops::Deref;
 use std::time::Duration;
 
 use mesos_api::v1::{CheckStatusInfo, TaskState, TaskStatus};
+use mesos_job_api::spec::is_default;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::files::Delivery;
 use crate::instance::Key;
-use crate::spec::is_default;
 use crate::step::Step;
 use crate::tracked::Tracked;
 

@@ -10,13 +10,13 @@ use std::collections::BTreeSet;
 
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_job_api::spec::Spec;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::instance::{Key, Pin};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::spec::Spec;
 use crate::task::TaskName;
 
 /// The volumes on a pinned agent that are known not to be released ones.

@@ -10,19 +10,9 @@ use stout::Time;
 use crate::header::{Header, Version};
 use crate::instance::{Instance, Key};
 use crate::job::Job;
-use crate::spec::Spec;
-
-/// How long a task that has been healthy can fail its checks before an update treats it as broken.
-const SETTLING_TIME_MAX: Duration = Duration::from_secs(20);
 
 /// How long an instance without a task waits for an offer before an update goes on without it.
 pub(crate) const PLACEMENT_TIME: Duration = Duration::from_secs(5);
-
-impl Spec {
-    pub(crate) fn settling_time(&self) -> Duration {
-        SETTLING_TIME_MAX.min(self.update.timeout.0 / 4)
-    }
-}
 
 /// What the instances whose turn has not come go back to.
 #[derive(Clone, Copy)]

@@ -5,12 +5,13 @@
 
 use std::time::Duration;
 
+use mesos_job_api::view::{AgentWait, AwaitedAgent};
+
 use crate::adoption::Found;
 use crate::inventory::Scope;
 use crate::recovery::Verification;
 use crate::scheduler::Scheduler;
 use crate::step::Step;
-use crate::view::{AgentWait, AwaitedAgent};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(30);
 

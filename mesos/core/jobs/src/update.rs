@@ -2,13 +2,14 @@
 
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_job_api::view::EventKind;
+use mesos_job_api::{FailedTask, RolloutState};
 use mesos_task_options::labels::{self, EXIT_CODE_LABEL, FAILED_MEMBER_LABEL};
 use stout::{Backoff, Time};
 
-use crate::events::{EventKind, StoredEvent};
+use crate::events::StoredEvent;
 use crate::instance::{Exit, Key, Outcome, Wait};
 use crate::job::Job;
-use crate::rollout::{FailedTask, RolloutState};
 use crate::task::{Phase, Presence, Task, TaskName, has_passed};
 
 const MESSAGE_BYTES_MAX: usize = 400;

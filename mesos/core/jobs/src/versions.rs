@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
+use mesos_job_api::spec::{Kind, Spec};
+use mesos_job_api::{RolloutState, RunState};
 use stout::Time;
 
 use crate::digests::Digests;
 use crate::error::Error;
 use crate::header::{Goal, Pull, Version};
 use crate::job::Job;
-use crate::rollout::RolloutState;
-use crate::run::RunState;
-use crate::spec::{Kind, Spec};
 
 /// Whether a new version needs new tasks even if its definition is the same, and which images they run.
 #[derive(Clone, Copy, PartialEq, Eq)]

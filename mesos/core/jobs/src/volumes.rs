@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use mesos_job_api::Volumes;
+use mesos_job_api::spec::{Kind, Spec};
 use stout::Time;
 
-use crate::change::Volumes;
 use crate::instance::{Instance, Key, Pin};
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::offers::{Offered, Offers};
 use crate::placement::{Placement, Target};
 use crate::shortage::Misfit;
-use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::{Phase, Task};
 

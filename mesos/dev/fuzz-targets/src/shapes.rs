@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use mesos_discovery::dns::{self, Action, Client, Transport, Zones};
 use mesos_discovery::{Directory, Instance, Task};
-use mesos_jobs::spec::FILE_BYTES_MAX;
+use mesos_job_api::spec::FILE_BYTES_MAX;
 use mesos_task_options::template::{
     Inputs, OUTPUT_BYTES_MAX, Sample, TEMPLATE_BYTES_MAX, Template, TrialBudget,
 };
@@ -180,7 +180,7 @@ pub(crate) fn imports(bytes: &[u8]) {
             mesos_job_import::convert(&format!("{start}{text}}}")).into_iter().flat_map(|import| import.jobs)
         {
             let is_readable =
-                job.toml.len() > FILE_BYTES_MAX || mesos_jobs::spec::document(&job.toml).is_ok();
+                job.toml.len() > FILE_BYTES_MAX || mesos_job_api::spec::document(&job.toml).is_ok();
             assert!(is_readable, "{}", job.toml);
         }
     });

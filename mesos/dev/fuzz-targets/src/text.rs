@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use mesos_images::manifest::{Configuration, Document, LegacyImage, archive};
 use mesos_images::{Credentials, ImageName, Platform, Source};
-use mesos_jobs::Spec;
+use mesos_job_api::Spec;
 use mesos_resources::Resources;
 use stout::flags::{Flags, Parsed, Parser};
 

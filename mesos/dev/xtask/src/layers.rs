@@ -23,6 +23,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-cluster",
         "mesos-images",
         "mesos-jobs",
+        "mesos-job-api",
         "mesos-job-import",
         "mesos-paxos",
         "mesos-updates",
@@ -73,7 +74,7 @@ pub const LAYERS: [&[&str]; 13] = [
 ];
 
 /// Permitted dependencies within a layer, each with its reason.
-pub const SAME_LAYER: [(&str, &str, &str); 8] = [
+pub const SAME_LAYER: [(&str, &str, &str); 9] = [
     ("mesos-cluster", "mesos-registry", "the effects of the master's model use the registry's types"),
     ("mesos-cluster", "mesos-allocation", "they also use the allocator's types, to avoid duplicating them"),
     (
@@ -81,6 +82,7 @@ pub const SAME_LAYER: [(&str, &str, &str); 8] = [
         "mesos-access",
         "authorization requests use the actions and objects of the access table",
     ),
+    ("mesos-jobs", "mesos-job-api", "the scheduler takes the API's requests, and builds its responses"),
     ("stout", "libprocess-stout", "it is a re-export"),
     ("mesos-workload", "mesos-updates", "the agent's model holds the status update streams of its tasks"),
     ("mesos-workload", "mesos-access", "an executor runs as the user that was authorized"),

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, bail};
 use libprocess::http::{HeaderMap, Method, StatusCode};
+use mesos_job_api::ErrorCode;
 use mesos_job_server::DEFAULT_PORT;
-use mesos_jobs::ErrorCode;
 use serde::de::DeserializeOwned;
 use tokio::time::{sleep, timeout};
 

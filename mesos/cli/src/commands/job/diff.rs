@@ -1,6 +1,6 @@
 //! Prints the differences between two definitions of a job.
 
-use mesos_jobs::spec::Difference;
+use mesos_job_api::spec::Difference;
 use serde_json::Value;
 
 /// Describes a field. For a text of several lines, it shows the part that has changed.

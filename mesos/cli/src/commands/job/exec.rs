@@ -4,7 +4,7 @@ use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use anyhow::{Context, Result};
-use mesos_jobs::view::{InstanceState, InstanceStatus, Status};
+use mesos_job_api::view::{InstanceState, InstanceStatus, Status};
 
 use super::client::Client;
 use super::logs::check_container;

@@ -1,8 +1,8 @@
 //! `mesos explain job`.
 
 use anyhow::Result;
-use mesos_jobs::Spec;
-use mesos_jobs::view::{Explanation, InstanceEvent, OutputLocation, format_time};
+use mesos_job_api::Spec;
+use mesos_job_api::view::{Explanation, InstanceEvent, OutputLocation, format_time};
 use serde_json::{Map, json};
 
 use super::client::Client;

@@ -5,8 +5,8 @@ use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow, bail};
-use mesos_jobs::Spec;
-use mesos_jobs::spec::{FILE_BYTES_MAX, FileError, Problem, document, line_of};
+use mesos_job_api::Spec;
+use mesos_job_api::spec::{FILE_BYTES_MAX, FileError, Problem, document, line_of};
 use serde_json::{Map, Value, json};
 
 use crate::api::InvalidField;

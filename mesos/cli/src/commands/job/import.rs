@@ -4,8 +4,8 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, ensure};
+use mesos_job_api::Spec;
 use mesos_job_import::{INPUT_BYTES_MAX, Job, Omission};
-use mesos_jobs::Spec;
 use serde_json::{Value, json};
 
 use super::file::read_input;

@@ -4,8 +4,8 @@ mod all;
 mod follow;
 
 use anyhow::{Context, Result, bail, ensure};
-use mesos_jobs::view::{InstanceStatus, Status};
-use mesos_jobs::{Run, RunState};
+use mesos_job_api::view::{InstanceStatus, Status};
+use mesos_job_api::{Run, RunState};
 use serde_json::json;
 
 use super::client::Client;

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 use mesos_api::v1::AgentId;
-use mesos_jobs::Change;
-use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{
+use mesos_job_api::Change;
+use mesos_job_api::spec::Kind;
+use mesos_job_api::view::{
     DrainEffect, DrainVerdict, InstanceState, InstanceStatus, Interruption, Move, Status, Summary,
 };
 

@@ -5,9 +5,9 @@ mod fit;
 use std::io::IsTerminal;
 
 use anyhow::{Result, bail};
-use mesos_jobs::Spec;
-use mesos_jobs::spec::{Difference, Kind, Problem};
-use mesos_jobs::view::{Plan, format_time};
+use mesos_job_api::Spec;
+use mesos_job_api::spec::{Difference, Kind, Problem};
+use mesos_job_api::view::{Plan, format_time};
 use serde_json::{Value, json};
 use stout::Time;
 

@@ -3,9 +3,9 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail, ensure};
-use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceState, InstanceStatus, JobState, Status, Summary};
-use mesos_jobs::{Change, Rollout, RolloutState, RunState};
+use mesos_job_api::spec::Kind;
+use mesos_job_api::view::{InstanceState, InstanceStatus, JobState, Status, Summary};
+use mesos_job_api::{Change, Rollout, RolloutState, RunState};
 use serde_json::{Value, json};
 
 use super::client::{Client, NoJob};

@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, Result, ensure};
-use mesos_jobs::view::InstanceState;
-use mesos_jobs::{Change, Parameters, RunState};
+use mesos_job_api::view::InstanceState;
+use mesos_job_api::{Change, Parameters, RunState};
 use serde_json::json;
 
 use super::client::Client;

@@ -1,9 +1,11 @@
 //! `mesos job list`, `status`, `endpoints` and `stop-waiting`.
 
 use anyhow::Result;
-use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceState, InstanceStatus, JobState, ServerStatus, Status, Summary, format_time};
-use mesos_jobs::{Run, RunState};
+use mesos_job_api::spec::Kind;
+use mesos_job_api::view::{
+    InstanceState, InstanceStatus, JobState, ServerStatus, Status, Summary, format_time,
+};
+use mesos_job_api::{Run, RunState};
 use serde::Serialize;
 use serde_json::json;
 

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use mesos_api::v1::AgentId;
 use mesos_api::v1::master::Call;
-use mesos_jobs::view::{DrainEffect, Interruption, Migration};
+use mesos_job_api::view::{DrainEffect, Interruption, Migration};
 use tokio::time::{sleep, timeout};
 
 use super::absent;

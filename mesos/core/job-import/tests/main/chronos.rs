@@ -54,7 +54,7 @@ fn fixed_period_without_a_cron_form_is_kept() {
     {
         let job = job(&json!({ "name": "a", "command": "true", "schedule": schedule }));
         let expected = format!("name = 'a'\nkind = 'scheduled'\ncommand = 'a'\nschedule.every = {seconds}");
-        let every = |text: &str| mesos_jobs::Spec::parse(text).unwrap().schedule.unwrap().every;
+        let every = |text: &str| mesos_job_api::Spec::parse(text).unwrap().schedule.unwrap().every;
         assert_eq!(every(&job.toml), every(&expected), "{schedule}");
         assert_eq!(fields(&job.omitted), ["schedule"]);
     }

@@ -17,7 +17,7 @@ fn job(input: &Value) -> Job {
 
 /// Parses a job's file, which must be valid.
 fn file(job: &Job) -> Value {
-    mesos_jobs::Spec::parse(&job.toml).unwrap_or_else(|error| panic!("{error}\n{}", job.toml));
+    mesos_job_api::Spec::parse(&job.toml).unwrap_or_else(|error| panic!("{error}\n{}", job.toml));
     toml::from_str(&job.toml).unwrap_or_else(|error| panic!("{error}\n{}", job.toml))
 }
 

@@ -1,11 +1,11 @@
 //! The state that a job must be in for each action.
 
-use crate::change::Change;
+use mesos_job_api::spec::Kind;
+use mesos_job_api::{Change, Parameters};
+
 use crate::error::{Error, require};
 use crate::job::Job;
-use crate::run::Parameters;
 use crate::scheduler::Scheduler;
-use crate::spec::Kind;
 
 impl Scheduler {
     pub(super) fn check_action(&self, job: &Job, change: &Change) -> Result<(), Error> {

@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use mesos_job_api::spec::Spec;
 use stout::Time;
 
 use super::Permission;
@@ -11,7 +12,6 @@ use crate::error::Error;
 use crate::inventory::Scope;
 use crate::recovery::Verification;
 use crate::scheduler::Scheduler;
-use crate::spec::Spec;
 
 impl Scheduler {
     /// Returns whether this leader has yet to look for tasks that the log lacks, and has reason to expect some.

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use mesos_job_api::RolloutState;
+use mesos_job_api::spec::{Kind, Problem, Reference, Spec};
+
 use super::Permission;
 use crate::error::Error;
 use crate::header::Goal;
 use crate::job::Job;
-use crate::rollout::RolloutState;
 use crate::scheduler::Scheduler;
-use crate::spec::{Kind, Problem, Reference, Spec};
 
 fn refuse(reference: &Reference, text: String) -> Result<(), Error> {
     Err(Error::Field(Problem::in_template(reference.file, reference.dependency.line, text)))

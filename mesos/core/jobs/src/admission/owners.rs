@@ -1,10 +1,11 @@
 //! The checks that keep the names and the capacity of a server from one team's use against another.
 
+use mesos_job_api::spec::{INSTANCES_MAX, Problem, Spec};
+
 use super::{DEFINITION_BYTES_MAX, JOBS_MAX, Permission};
 use crate::error::Error;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
-use crate::spec::{INSTANCES_MAX, Problem, Spec};
 
 /// What jobs use of each of the server's limits.
 #[derive(Clone, Copy, Default)]

@@ -1,10 +1,10 @@
 //! The health check and the readiness check of a task.
 
 use mesos_api::v1::{CheckInfo, CommandInfo, HealthCheck, check_info, health_check};
+use mesos_job_api::spec::Probe;
 use mesos_task_options::{HttpOptions, TaskOptions};
 
 use super::Launch;
-use crate::spec::Probe;
 
 /// What a check does.
 enum Method {

@@ -2,10 +2,10 @@
 
 use mesos_api::v1::volume::source::{SandboxPath, sandbox_path};
 use mesos_api::v1::{self, ContainerInfo, LinuxInfo, NetworkInfo, container_info, network_info, volume};
+use mesos_job_api::spec::{Limits, Network, Program, Protocol, Secret, Source, Volume};
 use mesos_task_options::{directory_path, file_path};
 
 use super::{Launch, wire_secret};
-use crate::spec::{Limits, Network, Program, Protocol, Secret, Source, Volume};
 
 /// The network that an agent has with `--bridge_network`.
 const BRIDGE_NETWORK: &str = "mesos-bridge";

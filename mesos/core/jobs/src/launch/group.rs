@@ -8,11 +8,11 @@ use mesos_api::v1::{
     self, CommandInfo, ContainerInfo, Environment, ExecutorInfo, TaskGroupInfo, TaskInfo, container_info,
     executor_info,
 };
+use mesos_job_api::spec::{File, Interval, Member, Network, OnChange, Source};
 use mesos_task_options::{self as options, SECRET_PREFIX, TaskOptions, labels};
 
 use super::{GROUP_LABEL, Launch, duration, secret_variable};
 use crate::fit::Shares;
-use crate::spec::{File, Interval, Member, Network, OnChange, Source};
 
 /// What an executor needs to shut down, beyond the grace periods of its tasks.
 const SHUTDOWN_MARGIN: Duration = Duration::from_secs(5);

@@ -1,5 +1,6 @@
 //! What the new tasks of a system job have shown. It decides a rollout that has no active agent left.
 
+use mesos_job_api::RolloutState;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
@@ -10,7 +11,7 @@ use crate::header::Goal;
 use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::rollout::{Progress, RolloutState};
+use crate::rollout::Progress;
 use crate::step::Step;
 use crate::task::Task;
 

@@ -5,10 +5,12 @@
 
 use std::time::Duration;
 
+use mesos_job_api::RolloutState;
+
 use super::pass::Passes;
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::rollout::{Progress, RolloutState};
+use crate::rollout::Progress;
 use crate::step::Step;
 use crate::task::Task;
 

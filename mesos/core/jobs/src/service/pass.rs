@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use mesos_job_api::RolloutState;
+use mesos_job_api::spec::Spec;
 use stout::Time;
 
 use crate::events::StopReason;
@@ -10,25 +12,10 @@ use crate::header::Version;
 use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::rollout::RolloutState;
 use crate::room::Room;
-use crate::spec::Spec;
 use crate::step::Step;
 use crate::task::Task;
 use crate::turns::{Fallback, PLACEMENT_TIME};
-
-/// A new version succeeds when its tasks have been healthy for this multiple of `healthy_for`, so that one which
-/// crashes soon after its start does not. The extension ends at [`OBSERVATION_MAX`].
-const OBSERVATION_FACTOR: u32 = 4;
-const OBSERVATION_MAX: Duration = Duration::from_secs(10);
-
-impl Spec {
-    /// Returns how long the tasks of a new version must be healthy for it to succeed.
-    pub fn observation_time(&self) -> Duration {
-        let healthy_for = self.update.healthy_for.0;
-        (healthy_for * OBSERVATION_FACTOR).min(OBSERVATION_MAX).max(healthy_for)
-    }
-}
 
 /// How far an instance is from running its version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

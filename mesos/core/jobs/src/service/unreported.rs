@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use mesos_job_api::spec::Kind;
 use stout::Time;
 
 use super::pass::{Passes, Stage};
@@ -12,7 +13,6 @@ use crate::instance::Instance;
 use crate::inventory::Inventory;
 use crate::job::{Job, Standing};
 use crate::rollout::Progress;
-use crate::spec::Kind;
 use crate::step::Step;
 use crate::task::Task;
 

@@ -2,10 +2,11 @@
 
 use std::cmp::Reverse;
 
-use serde::{Deserialize, Serialize};
+use mesos_job_api::view::{
+    BrokenJob, EventKind, Explanation, InstanceEvent, InstanceState, InstanceStatus, JobState, OutputLocation,
+};
 use stout::Time;
 
-use super::{EventKind, InstanceState, InstanceStatus, JobState, Summary};
 use crate::admission::Permission;
 use crate::error::Error;
 use crate::events::{StoredEvent, StoredSandbox};
@@ -15,64 +16,6 @@ use crate::scheduler::Scheduler;
 
 const REASONS_MAX: usize = 10;
 const LISTED_EVENTS_MAX: usize = 100;
-
-/// A job that needs attention.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct BrokenJob {
-    /// Its overview.
-    pub summary: Summary,
-    /// The first of its [`Explanation::reasons`].
-    pub reason: String,
-}
-
-/// Why a job, or one of its instances, is in its state.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Explanation {
-    /// The job's overview.
-    pub summary: Summary,
-    /// Up to ten different things that are wrong.
-    pub reasons: Vec<String>,
-    /// The latest 100 events, newest first.
-    pub events: Vec<InstanceEvent>,
-    /// The output that most likely explains the reasons.
-    pub output: Option<OutputLocation>,
-}
-
-/// Something that has happened to an instance.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct InstanceEvent {
-    /// When the job server learned of it, in seconds since the epoch.
-    pub time: i64,
-    /// The instance's index.
-    pub instance: u32,
-    /// The run, or 0 for a service.
-    pub run: u64,
-    /// The task.
-    pub task_id: String,
-    /// What has happened.
-    pub kind: EventKind,
-    /// The details.
-    pub message: String,
-    /// The output that may explain it.
-    pub output: Option<OutputLocation>,
-}
-
-/// Where the files `stdout` and `stderr` of a container are.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct OutputLocation {
-    /// The instance's task.
-    pub task_id: String,
-    /// The init step or sidecar, unless it is the main task.
-    pub container: Option<String>,
-    /// The agent.
-    pub agent_id: String,
-    /// The directory in the agent's `/files` API.
-    pub directory: String,
-}
 
 impl Scheduler {
     /// Returns the visible jobs that need attention, the failed ones first.

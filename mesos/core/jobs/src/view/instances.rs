@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
+use mesos_job_api::spec::Spec;
+use mesos_job_api::view::{InstanceState, InstanceStatus};
 use stout::Time;
 
-use super::{InstanceState, InstanceStatus};
 use crate::inherited_runs::UNKNOWN_RESULT;
 use crate::instance::{Instance, Key, Outcome, Wait};
 use crate::job::{Job, Standing};
 use crate::scheduler::Scheduler;
 use crate::shortage::Misfit;
-use crate::spec::Spec;
 use crate::task::{Phase, Task};
 use crate::volumes::Home;
 
@@ -36,7 +36,11 @@ impl Reason {
     }
 }
 
-impl InstanceStatus {
+trait WithState {
+    fn with(self, state: InstanceState, reason: Reason) -> Self;
+}
+
+impl WithState for InstanceStatus {
     fn with(self, state: InstanceState, reason: Reason) -> Self {
         let (reason, problem) = match reason {
             Reason::None => (None, None),

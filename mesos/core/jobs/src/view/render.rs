@@ -1,17 +1,16 @@
 //! Builds the responses from the scheduler's state.
 
+use mesos_job_api::spec::{Kind, Spec};
+use mesos_job_api::view::{Endpoint, InstanceStatus, JobState, ServerStatus, Status, Summary};
+use mesos_job_api::{RolloutState, Run, RunState};
 use stout::Time;
 
-use super::{Endpoint, InstanceStatus, JobState, ServerStatus, Status, Summary};
 use crate::admission::Permission;
 use crate::error::Error;
 use crate::header::Goal;
 use crate::instance::{Key, Outcome};
 use crate::job::Job;
-use crate::rollout::RolloutState;
-use crate::run::{Run, RunState};
 use crate::scheduler::Scheduler;
-use crate::spec::{Kind, Spec};
 use crate::task::Task;
 
 impl Scheduler {
@@ -90,7 +89,7 @@ impl Scheduler {
             .header
             .run(number)
             .ok_or_else(|| Error::Invalid(format!("job '{name}' lists no run {number}")))?;
-        let instances = job.instances.range(run.keys());
+        let instances = job.instances.range(Key::of_run(run));
         Ok(instances.flat_map(|(key, instance)| self.rows(job, *key, instance, now)).collect())
     }
 
@@ -223,7 +222,7 @@ impl Job {
     fn done(&self) -> usize {
         match self.header.runs.last() {
             Some(run) => {
-                let outcomes = self.instances.range(run.keys()).map(|(_, instance)| instance.outcome);
+                let outcomes = self.instances.range(Key::of_run(run)).map(|(_, instance)| instance.outcome);
                 outcomes.filter(|outcome| *outcome == Some(Outcome::Succeeded)).count()
             }
             None => {

@@ -1,8 +1,8 @@
 //! Updates that begin with canaries.
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RolloutState, Volumes};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState, Volumes};
 
 use crate::harness::{Condition, Harness};
 

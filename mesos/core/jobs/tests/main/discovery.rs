@@ -1,7 +1,8 @@
 //! DNS records, readiness and the ports of restarted tasks.
 
 use mesos_api::v1::{CheckStatusInfo, TaskState, TaskStatus, check_status_info};
-use mesos_jobs::{Change, Event};
+use mesos_job_api::Change;
+use mesos_jobs::Event;
 
 use crate::harness::Harness;
 
@@ -83,7 +84,7 @@ fn task_behind_a_dead_port_leaves_discovery_and_keeps_running() {
     harness.send(report_of("neighbor", &[1000, 1001])).send(report_of("neighbor", &[])).run(1);
     assert_eq!(records(&harness), before[..1]);
     assert_eq!(harness.scheduler.endpoints(None, None, &|_| true).unwrap().len(), 1);
-    assert_eq!(harness.state(), mesos_jobs::view::JobState::Degraded);
+    assert_eq!(harness.state(), mesos_job_api::view::JobState::Degraded);
     assert!(harness.status().instances[1].reason.as_ref().unwrap().ends_with("no rule"));
     harness.send(report(&[])).run(1);
     assert_eq!((records(&harness), harness.tasks()), (before, tasks));

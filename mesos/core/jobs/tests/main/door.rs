@@ -1,7 +1,7 @@
 //! The checks that all changes share, and what rollbacks and stops must leave alone.
 
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Volumes};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, Volumes};
 
 use crate::harness::Harness;
 

@@ -1,8 +1,9 @@
 //! Updates while a drain is between its last check and its kills.
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::{InstanceState, Interruption, JobState};
-use mesos_jobs::{Change, Effect, RolloutState};
+use mesos_job_api::view::{InstanceState, Interruption, JobState};
+use mesos_job_api::{Change, RolloutState};
+use mesos_jobs::Effect;
 
 use crate::harness::{Condition, Harness};
 

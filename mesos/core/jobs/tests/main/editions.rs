@@ -1,8 +1,8 @@
 //! What edition 2 asks of an agent, whom it needs permission for, and what stays as it was.
 
 use mesos_api::oci::{ProcessOptions, User};
-use mesos_jobs::spec::Spec;
-use mesos_jobs::{Change, Volumes};
+use mesos_job_api::spec::Spec;
+use mesos_job_api::{Change, Volumes};
 
 use crate::harness::{Harness, spec};
 

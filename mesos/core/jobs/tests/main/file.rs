@@ -1,7 +1,8 @@
 //! Job files.
 
-use mesos_jobs::view::format_time;
-use mesos_jobs::{Change, Error, Spec, Volumes};
+use mesos_job_api::view::format_time;
+use mesos_job_api::{Change, Spec, Volumes};
+use mesos_jobs::Error;
 
 use crate::harness::{Harness, spec};
 
@@ -273,7 +274,7 @@ fn nesting_is_limited_in_every_form() {
     for text in [product, header, json, format!("a = {}", "[".repeat(100_000))] {
         assert!(Spec::parse(&text).unwrap_err().problem.contains("at most 32 levels"), "{}", &text[..40]);
     }
-    assert!(mesos_jobs::spec::document(&format!("{}a = 1.5", "a.".repeat(31))).is_ok());
+    assert!(mesos_job_api::spec::document(&format!("{}a = 1.5", "a.".repeat(31))).is_ok());
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Init steps, sidecars and files.
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::{Change, Error, Event};
+use mesos_job_api::Change;
+use mesos_jobs::{Error, Event};
 use mesos_resources::Resources;
 use mesos_task_options::TaskOptions;
 use mesos_task_options::messages::{Report, Service};

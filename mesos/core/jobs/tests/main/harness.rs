@@ -8,10 +8,9 @@ use std::time::Duration;
 pub(crate) use master::{Condition, Model, Observation};
 use mesos_api::v1::{FrameworkInfo, Label, Labels, TaskInfo, TaskState};
 use mesos_discovery::{Directory, Update};
-use mesos_jobs::view::{JobState, Status, Summary};
-use mesos_jobs::{
-    Change, Discovery, Effect, Error, Event, FRAMEWORK_LABEL, Permission, Scheduler, Spec, State,
-};
+use mesos_job_api::view::{JobState, Status, Summary};
+use mesos_job_api::{Change, Spec};
+use mesos_jobs::{Discovery, Effect, Error, Event, FRAMEWORK_LABEL, Permission, Scheduler, State};
 use stout::Time;
 
 /// More steps than this in one instant are a busy loop.

@@ -1,8 +1,8 @@
 //! A healthy task is stopped only when that helps.
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::{InstanceState, JobState};
-use mesos_jobs::{Change, RolloutState};
+use mesos_job_api::view::{InstanceState, JobState};
+use mesos_job_api::{Change, RolloutState};
 
 use crate::harness::{Condition, Harness};
 use crate::services::{outcome, running};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use mesos_api::v1::{Image, TaskInfo, TaskState};
-use mesos_jobs::{Change, Volumes};
+use mesos_job_api::{Change, Volumes};
 
 use crate::harness::{Condition, Harness};
 

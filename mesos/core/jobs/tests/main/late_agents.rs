@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RolloutState};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState};
 
 use crate::harness::{Condition, Harness};
 use crate::services::running;

@@ -1,6 +1,6 @@
 //! An update stops no healthy task while launches are known not to work, and still repairs a broken version.
 
-use mesos_jobs::{Change, RolloutState};
+use mesos_job_api::{Change, RolloutState};
 
 use crate::harness::{Condition, Harness};
 use crate::services::outcome;

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Error};
+use mesos_job_api::Change;
+use mesos_job_api::view::JobState;
+use mesos_jobs::Error;
 
 use crate::harness::{Condition, Harness, spec};
 use crate::volumes::database;

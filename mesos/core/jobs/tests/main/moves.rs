@@ -4,8 +4,8 @@ mod unreported;
 mod without_stop_first;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::{JobState, Migration};
-use mesos_jobs::{Change, Volumes};
+use mesos_job_api::view::{JobState, Migration};
+use mesos_job_api::{Change, Volumes};
 use mesos_resources::Resources;
 
 use crate::harness::{Condition, Harness};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::{Change, RolloutState};
+use mesos_job_api::{Change, RolloutState};
 use mesos_resources::Resources;
 
 use crate::harness::{Condition, Harness, spec};

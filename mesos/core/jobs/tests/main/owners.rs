@@ -1,6 +1,6 @@
 //! Names, limits and authors on a server that teams share.
 
-use mesos_jobs::Change;
+use mesos_job_api::Change;
 
 use crate::harness::Harness;
 

@@ -2,8 +2,9 @@
 
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{TaskState, TaskStatus};
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Event};
+use mesos_job_api::Change;
+use mesos_job_api::view::JobState;
+use mesos_jobs::Event;
 use mesos_task_options::labels::{self, KILL_PENDING_LABEL};
 
 use crate::harness::{Condition, Harness};

@@ -1,6 +1,6 @@
 //! The choice of agents.
 
-use mesos_jobs::Change;
+use mesos_job_api::Change;
 
 use crate::harness::{Condition, Harness};
 

@@ -2,8 +2,9 @@
 
 use mesos_api::v1::scheduler::call;
 use mesos_api::v1::{Offer, TaskState, TaskStatus};
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Effect, Event, RolloutState};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState};
+use mesos_jobs::{Effect, Event};
 
 use crate::harness::{Condition, Harness};
 use crate::volumes::database;

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::TaskInfo;
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Error, RolloutState, Scope, Volumes};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState, Volumes};
+use mesos_jobs::{Error, Scope};
 
 use crate::harness::{Condition, Harness, spec};
 use crate::services::{outcome, running};

@@ -7,8 +7,8 @@ mod reused_numbers;
 use std::collections::BTreeMap;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RunState};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RunState};
 
 use crate::harness::{Condition, Harness, spec};
 use crate::late_agents::restore_without_b1;

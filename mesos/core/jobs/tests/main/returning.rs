@@ -1,8 +1,9 @@
 //! A task returns from an unreachable agent while the agent of its replacement is disconnected.
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Event, RolloutState};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState};
+use mesos_jobs::Event;
 
 use crate::harness::{Condition, Harness};
 

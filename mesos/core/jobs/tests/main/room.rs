@@ -1,8 +1,8 @@
 //! Who gets the resources of a full cluster.
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RolloutState};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState};
 
 use crate::harness::{Condition, Harness};
 

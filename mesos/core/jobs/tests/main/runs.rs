@@ -1,8 +1,8 @@
 //! Batch and scheduled jobs.
 
-use mesos_jobs::RunState::{self, Canceled, Failed, Missed, Queued, Running, Skipped, Succeeded};
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RolloutState};
+use mesos_job_api::RunState::{self, Canceled, Failed, Missed, Queued, Running, Skipped, Succeeded};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState};
 
 use crate::harness::{Condition, Harness};
 

@@ -1,8 +1,9 @@
 //! Restarts, rollouts and failover.
 
 use mesos_api::v1::InverseOffer;
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Event, RolloutState, Volumes};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState, Volumes};
+use mesos_jobs::Event;
 
 use crate::harness::{Condition, Harness, named_spec};
 
@@ -148,7 +149,7 @@ fn printed_file_applies_after_scaling_below_min_healthy() {
         harness.apply(&format!("command = 'two'; count = 3; update = {update}")).run(100);
         harness.change(Change::Scale { count: 1 }).run(30);
         let file = harness.scheduler.definition("job", None, &|_| true).unwrap().file;
-        let spec = mesos_jobs::Spec::parse(&file).expect(&file);
+        let spec = mesos_job_api::Spec::parse(&file).expect(&file);
         assert!(spec.keep_count, "{file}");
         assert_eq!(spec.update, harness.status().spec.update);
         harness.change(Change::apply(spec)).run(100);

@@ -7,7 +7,7 @@ mod rules;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
-use mesos_jobs::view::{InstanceStatus, JobState};
+use mesos_job_api::view::{InstanceStatus, JobState};
 use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
 

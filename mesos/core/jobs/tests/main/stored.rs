@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use mesos_jobs::{Change, State, Volumes};
+use mesos_job_api::{Change, Volumes};
+use mesos_jobs::State;
 use serde_json::Value;
 
 use crate::harness::{Condition, Harness};

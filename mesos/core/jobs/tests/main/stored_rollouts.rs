@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use mesos_jobs::RolloutState;
+use mesos_job_api::RolloutState;
 
 use crate::harness::Harness;
 

@@ -1,7 +1,8 @@
 //! Jobs with one instance on each agent.
 
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Error};
+use mesos_job_api::Change;
+use mesos_job_api::view::JobState;
+use mesos_jobs::Error;
 
 use crate::harness::{Condition, Harness};
 

@@ -1,8 +1,9 @@
 //! Updates while checks fail, and updates that stop first or edit files.
 
 use mesos_api::v1::{TaskState, TaskStatus};
-use mesos_jobs::view::{InstanceState, JobState};
-use mesos_jobs::{Change, Event, RolloutState, Volumes};
+use mesos_job_api::view::{InstanceState, JobState};
+use mesos_job_api::{Change, RolloutState, Volumes};
+use mesos_jobs::Event;
 use mesos_task_options::messages::OWN_INSTANCES;
 
 use crate::harness::{Condition, Harness};

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, RolloutState};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState};
 use mesos_resources::Resources;
 use mesos_task_options::features::Feature;
 

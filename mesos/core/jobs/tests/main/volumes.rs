@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use mesos_api::v1::{Resource, TaskInfo, TaskState};
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Error, RolloutState, Volumes};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, RolloutState, Volumes};
+use mesos_jobs::Error;
 
 use crate::harness::{Condition, Harness, spec};
 

@@ -11,10 +11,11 @@ use libprocess::{Node, Upid};
 use libprocess_test::{Boot, NodeId, Simulation, find, sweep};
 use mesos_api::v1::{FrameworkInfo, TaskInfo};
 use mesos_cluster::TaskDetail;
+use mesos_job_api::spec::Kind;
+use mesos_job_api::view::{JobState, Status};
+use mesos_job_api::{Change, Spec};
 use mesos_job_server::{Connector, InventoryReader, Parts, Server};
-use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{JobState, Status};
-use mesos_jobs::{Change, InventoryError, Scope, Spec};
+use mesos_jobs::{InventoryError, Scope};
 use parking_lot::Mutex;
 
 use crate::cluster::{Cluster, Running, Shape, start_log};

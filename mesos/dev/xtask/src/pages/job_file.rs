@@ -1,4 +1,4 @@
-//! The reference of the job file, generated from the JSON schemas of `mesos-jobs`.
+//! The reference of the job file, generated from the JSON schemas of `mesos-job-api`.
 
 use serde_json::{Map, Value};
 
@@ -36,7 +36,7 @@ const EXPLANATIONS: [(&str, &str); 11] = [
 ];
 
 pub(super) fn page() -> String {
-    let schemas = read("mesos/core/jobs/schemas.json");
+    let schemas = read("mesos/core/job-api/schemas.json");
     let schemas = serde_json::from_str(&schemas).expect("schemas.json is not a JSON object");
     let mut reference =
         Reference { schemas: &schemas, tables: vec![Table { schema: ROOT, key: String::new() }] };

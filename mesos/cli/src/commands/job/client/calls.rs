@@ -2,11 +2,11 @@
 
 use anyhow::{Context, Result};
 use mesos_daemon::requests::encode;
-use mesos_jobs::view::{
+use mesos_job_api::view::{
     AgentWait, BrokenJob, Definition, DrainQuery, DrainVerdict, Endpoint, Explanation, History,
     InstanceStatus, Plan, ServerStatus, Status, Summary,
 };
-use mesos_jobs::{Change, Rollout, Volumes};
+use mesos_job_api::{Change, Rollout, Volumes};
 use serde_json::Value;
 
 use super::{Access, Client, decode};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
 use futures::StreamExt;
-use mesos_jobs::view::{InstanceStatus, Status};
+use mesos_job_api::view::{InstanceStatus, Status};
 use serde_json::json;
 
 use super::{Stream, TaskRef};

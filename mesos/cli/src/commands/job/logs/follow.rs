@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
-use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceState, InstanceStatus, Status};
+use mesos_job_api::spec::Kind;
+use mesos_job_api::view::{InstanceState, InstanceStatus, Status};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
 

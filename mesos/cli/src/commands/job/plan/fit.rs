@@ -8,7 +8,8 @@ use mesos_api::ext::v1::agent_directory::agent::FeatureSource;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, Task};
-use mesos_jobs::{Capacity, Spec};
+use mesos_job_api::Spec;
+use mesos_jobs::Capacity;
 use mesos_resources::roles::is_strict_subrole;
 use mesos_task_options::features::Feature;
 

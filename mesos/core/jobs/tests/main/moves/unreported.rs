@@ -1,6 +1,6 @@
 //! A task that is not healthy may have recovered while its agent could not report that.
 
-use mesos_jobs::{Change, RolloutState, Volumes};
+use mesos_job_api::{Change, RolloutState, Volumes};
 
 use super::{remaining, remaining_on, started_with};
 use crate::harness::{Condition, Harness};

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::Change;
-use mesos_jobs::view::InstanceState;
+use mesos_job_api::Change;
+use mesos_job_api::view::InstanceState;
 
 use super::{remaining, remaining_on, request_move, started_with};
 use crate::harness::{Condition, Harness};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use mesos_api::v1::TaskState;
-use mesos_jobs::view::{InstanceState, JobState};
-use mesos_jobs::{Change, RolloutState, RunState};
+use mesos_job_api::view::{InstanceState, JobState};
+use mesos_job_api::{Change, RolloutState, RunState};
 
 use super::run_states;
 use crate::harness::{Condition, Harness};

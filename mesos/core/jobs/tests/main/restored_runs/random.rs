@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use mesos_api::v1::{TaskInfo, TaskState};
-use mesos_jobs::{Change, Parameters, RolloutState, Run, RunState};
+use mesos_job_api::{Change, Parameters, RolloutState, Run, RunState};
 use mesos_task_options::labels;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::seq::IndexedRandom;

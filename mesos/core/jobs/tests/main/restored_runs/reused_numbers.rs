@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use mesos_api::v1::{TaskInfo, TaskState};
-use mesos_jobs::Change;
-use mesos_jobs::view::JobState;
+use mesos_job_api::Change;
+use mesos_job_api::view::JobState;
 use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::seq::IndexedRandom;

@@ -2,7 +2,7 @@
 
 use mesos_api::v1::TaskState;
 use mesos_api::v1::task_status::Reason;
-use mesos_jobs::Change;
+use mesos_job_api::Change;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 

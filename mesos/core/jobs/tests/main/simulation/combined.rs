@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use files::{JOBS, Lines};
 use mesos_api::v1::{TaskState, TaskStatus};
-use mesos_jobs::spec::{Kind, Promotion, document};
-use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Event, Parameters, RolloutState, Spec, Volumes};
+use mesos_job_api::spec::{Kind, Promotion, document};
+use mesos_job_api::view::JobState;
+use mesos_job_api::{Change, Parameters, RolloutState, Spec, Volumes};
+use mesos_jobs::Event;
 use mesos_resources::Resources;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
@@ -90,7 +91,7 @@ impl Operator<'_> {
         self.simulation.updates.as_mut().unwrap()
     }
 
-    fn status(&self, job: &str) -> Option<mesos_jobs::view::Status> {
+    fn status(&self, job: &str) -> Option<mesos_job_api::view::Status> {
         status_of(&self.simulation.harness, job)
     }
 
@@ -137,9 +138,9 @@ impl Operator<'_> {
         let text = lines.text(release, self.simulation.history.len());
         let spec = Spec::parse(&text).unwrap();
         let has_tasks = self.status(job).is_some_and(|it| {
-            it.instances
-                .iter()
-                .any(|row| row.task_id.is_some() && row.state != mesos_jobs::view::InstanceState::Unreachable)
+            it.instances.iter().any(|row| {
+                row.task_id.is_some() && row.state != mesos_job_api::view::InstanceState::Unreachable
+            })
         });
         let is_new = self.files.get(job).is_none_or(|(_, latest)| *latest != release);
         let plan =
@@ -220,7 +221,7 @@ impl Operator<'_> {
         let has_tasks = before
             .instances
             .iter()
-            .any(|row| row.task_id.is_some() && row.state != mesos_jobs::view::InstanceState::Unreachable);
+            .any(|row| row.task_id.is_some() && row.state != mesos_job_api::view::InstanceState::Unreachable);
         if !has_tasks && release != release_of(&before.spec) {
             record.unpromoted.remove(&release);
         }
@@ -304,7 +305,7 @@ impl Operator<'_> {
             let events = harness.scheduler.explain(&job.name, None, all, now).unwrap().events;
             for event in &events {
                 let own = events.iter().filter(|it| (it.run, it.instance) == (event.run, event.instance));
-                assert!(own.count() <= mesos_jobs::view::EVENTS_MAX, "{events:?}");
+                assert!(own.count() <= mesos_job_api::view::EVENTS_MAX, "{events:?}");
             }
         }
         for broken in harness.scheduler.broken_jobs(all, now) {
@@ -413,7 +414,7 @@ impl Operator<'_> {
     }
 
     /// A drain must not wait for a service that has long been healthy.
-    fn check_moves_have_ended(&self, status: &mesos_jobs::view::Status) {
+    fn check_moves_have_ended(&self, status: &mesos_job_api::view::Status) {
         let harness = &self.simulation.harness;
         let agents: Vec<_> = harness.cluster.agents.keys().cloned().collect();
         let verdict =
@@ -424,7 +425,7 @@ impl Operator<'_> {
 
     /// Rule I: the update of a good file fails only for lack of room or after a recent launch failure, so no instances
     /// have waited for each other.
-    fn check_failed_update(&self, status: &mesos_jobs::view::Status, applied_at: Time) {
+    fn check_failed_update(&self, status: &mesos_job_api::view::Status, applied_at: Time) {
         let cluster = &self.simulation.harness.cluster;
         let spec = &status.spec;
         let is_roomy = |agent: &String| cluster.free(agent, &spec.role).cpus() >= Some(0.1);
@@ -532,7 +533,7 @@ fn add_keys(schemas: &Value, schema: &Value, document: Option<&Value>, keys: &mu
 
 #[test]
 fn generator_uses_every_key() {
-    let schemas: Value = serde_json::from_str(include_str!("../../../schemas.json")).unwrap();
+    let schemas: Value = serde_json::from_str(include_str!("../../../../job-api/schemas.json")).unwrap();
     let root = serde_json::json!({ "$ref": "Spec" });
     let mut known = BTreeSet::new();
     add_keys(&schemas, &root, None, &mut known);

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use mesos_api::v1::{TaskInfo, TaskState};
-use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceState, JobState, Status, Summary};
-use mesos_jobs::{RolloutState, RunState};
+use mesos_job_api::spec::Kind;
+use mesos_job_api::view::{InstanceState, JobState, Status, Summary};
+use mesos_job_api::{RolloutState, RunState};
 use stout::Time;
 
 use crate::harness::{Condition, Harness, Observation};

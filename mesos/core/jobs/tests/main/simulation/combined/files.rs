@@ -1,6 +1,6 @@
 //! Job files with random combinations of all keys.
 
-use mesos_jobs::Spec;
+use mesos_job_api::Spec;
 use rand::seq::IndexedRandom;
 use rand::{Rng, RngExt};
 

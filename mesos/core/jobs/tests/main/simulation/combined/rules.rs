@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::Duration;
 
 use mesos_api::v1::TaskInfo;
-use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceState, Status};
-use mesos_jobs::{RolloutState, Spec};
+use mesos_job_api::spec::Kind;
+use mesos_job_api::view::{InstanceState, Status};
+use mesos_job_api::{RolloutState, Spec};
 use stout::Time;
 
 use super::super::rules::{InstanceName, instance_of};

@@ -43,7 +43,7 @@ pub enum Source {
 
 impl Volume {
     /// Returns whether the server creates the volume.
-    pub(crate) fn is_local(&self) -> bool {
+    pub fn is_local(&self) -> bool {
         matches!(self.source, Source::Local { .. })
     }
 
@@ -52,24 +52,26 @@ impl Volume {
         matches!(self.source, Source::Local { .. } | Source::Named { .. })
     }
 
-    pub(crate) fn has_absolute_path(&self) -> bool {
+    /// Returns whether it is mounted at an absolute path, and not in the sandbox.
+    pub fn has_absolute_path(&self) -> bool {
         self.path.starts_with('/')
     }
 
     /// Returns the name of a persistent volume's directory in the sandbox. An absolute path is mounted from there.
-    pub(crate) fn directory(&self) -> String {
+    pub fn directory(&self) -> String {
         self.path.trim_matches('/').replace('/', ".")
     }
 
     /// Returns what identifies a local volume among those of its instance.
-    pub(crate) fn local_id(&self) -> String {
+    pub fn local_id(&self) -> String {
         match &self.source {
             Source::Local { id: Some(id), .. } => id.clone(),
             _ => self.directory(),
         }
     }
 
-    pub(crate) fn persistence_id(&self, job: &str, index: u32) -> String {
+    /// Returns the ID of an instance's volume in Mesos.
+    pub fn persistence_id(&self, job: &str, index: u32) -> String {
         match &self.source {
             Source::Named { name } => name.replace("{instance}", &index.to_string()),
             _ => format!("{job}.{index}.{}", self.local_id()),

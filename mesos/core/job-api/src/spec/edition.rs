@@ -76,7 +76,7 @@ impl Spec {
     }
 
     /// Returns what the agent is told about a program that has an image under edition 2.
-    pub(crate) fn process_options(&self, program: Program<'_>) -> Option<ProcessOptions> {
+    pub fn process_options(&self, program: Program<'_>) -> Option<ProcessOptions> {
         let image = program.image.filter(|_| self.edition == Edition::Second)?;
         let mut options = ProcessOptions::default();
         options.user = self.oci_user();
@@ -128,7 +128,7 @@ impl Spec {
     }
 
     /// Returns what edition 2 would change for a job that has an image and an earlier edition.
-    pub(crate) fn edition_2_changes(&self) -> Vec<String> {
+    pub fn edition_2_changes(&self) -> Vec<String> {
         if self.edition == Edition::Second || self.images().next().is_none() {
             return Vec::new();
         }

@@ -21,44 +21,55 @@ pub(crate) fn host_port_variable(name: &str) -> String {
 }
 
 /// What distinguishes the tasks of one version.
-pub(crate) struct Origin<'a> {
-    pub(crate) index: u32,
-    pub(crate) run: Option<&'a Run>,
+pub struct Origin<'a> {
+    /// The instance's index.
+    pub index: u32,
+    /// The run, unless the job is a service.
+    pub run: Option<&'a Run>,
     /// The parameters that the run has set.
-    pub(crate) parameters: Option<&'a BTreeMap<String, String>>,
-    pub(crate) address: &'a str,
+    pub parameters: Option<&'a BTreeMap<String, String>>,
+    /// The agent's IP address.
+    pub address: &'a str,
     /// The ports on the agent.
-    pub(crate) ports: &'a BTreeMap<String, u16>,
+    pub ports: &'a BTreeMap<String, u16>,
 }
 
 /// A program's arguments and variables, as its task gets them.
-pub(crate) struct Expanded {
-    pub(crate) arguments: Vec<String>,
-    pub(crate) variables: BTreeMap<String, String>,
+pub struct Expanded {
+    /// Its `args`, or else its `entrypoint_args`.
+    pub arguments: Vec<String>,
+    /// Its environment, without secrets.
+    pub variables: BTreeMap<String, String>,
 }
 
 /// Why a value cannot be expanded.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum ExpansionError {
+pub enum ExpansionError {
+    /// A reference lacks its closing brace.
     #[error("'${{' has no '}}'; write '$${{' for the characters themselves")]
     Unclosed,
+    /// The job has no variable with this name.
     #[error("the variable '{}' is not defined; those of the image and the agent cannot be expanded", .0.escape_debug())]
     Undefined(String),
+    /// The name is that of a secret.
     #[error(
         "the secret '{0}' cannot be expanded, because the result would be displayed; use 'command' or 'files'"
     )]
     Secret(String),
+    /// These variables refer to each other.
     #[error("the variables form a cycle: {0}; those of the image and the agent cannot be expanded")]
     Cycle(String),
+    /// The chain of references is too long.
     #[error("more than {DEPTH_MAX} variables refer to each other")]
     TooDeep,
+    /// The results are too large.
     #[error("the expanded values exceed {VALUE_BYTES_MAX} bytes each, or {TOTAL_BYTES_MAX} together")]
     TooLarge,
 }
 
 impl Spec {
     /// Returns the port that a task listens on, given that of the agent.
-    pub(crate) fn own_port(&self, name: &str, on_agent: u16) -> u16 {
+    pub fn own_port(&self, name: &str, on_agent: u16) -> u16 {
         self.ports.get(name).and_then(|port| port.container).unwrap_or(on_agent)
     }
 
@@ -88,7 +99,7 @@ impl Spec {
     }
 
     /// Returns what a program gets. An error comes with the path of its field within the program's table.
-    pub(crate) fn expand(
+    pub fn expand(
         &self,
         program: Program<'_>,
         origin: &Origin<'_>,

@@ -87,26 +87,36 @@ impl Default for Readiness {
 
 /// What both kinds of check have in common.
 #[derive(Clone, Copy)]
-pub(crate) struct Probe<'a> {
-    pub(crate) port: &'a Option<String>,
-    pub(crate) path: &'a Option<String>,
-    pub(crate) https: &'a bool,
-    pub(crate) headers: &'a BTreeMap<String, String>,
-    pub(crate) command: &'a Option<String>,
-    pub(crate) args: &'a [String],
-    pub(crate) interval: &'a Interval,
-    pub(crate) timeout: &'a Interval,
+pub struct Probe<'a> {
+    /// The name of the port to connect to.
+    pub port: &'a Option<String>,
+    /// The path of an HTTP request.
+    pub path: &'a Option<String>,
+    /// Whether that request uses TLS.
+    pub https: &'a bool,
+    /// Its headers.
+    pub headers: &'a BTreeMap<String, String>,
+    /// A shell command.
+    pub command: &'a Option<String>,
+    /// A program and its arguments.
+    pub args: &'a [String],
+    /// The time between checks.
+    pub interval: &'a Interval,
+    /// The maximum duration of one check.
+    pub timeout: &'a Interval,
 }
 
 impl Health {
-    pub(crate) fn probe(&self) -> Probe<'_> {
+    /// Returns what it checks, and how often.
+    pub fn probe(&self) -> Probe<'_> {
         let Self { port, path, https, headers, command, args, interval, timeout, .. } = self;
         Probe { port, path, https, headers, command, args, interval, timeout }
     }
 }
 
 impl Readiness {
-    pub(crate) fn probe(&self) -> Probe<'_> {
+    /// Returns what it checks, and how often.
+    pub fn probe(&self) -> Probe<'_> {
         let Self { port, path, https, headers, command, args, interval, timeout } = self;
         Probe { port, path, https, headers, command, args, interval, timeout }
     }
@@ -120,12 +130,12 @@ impl Spec {
     }
 
     /// Returns the time within which each check begins and ends once.
-    pub(crate) fn check_time(&self) -> Duration {
+    pub fn check_time(&self) -> Duration {
         self.probes().map(|(_, probe)| probe.interval.0 + probe.timeout.0).max().unwrap_or_default()
     }
 
     /// Returns what a check with `args` runs.
-    pub(crate) fn program_of_probe<'a>(&'a self, probe: Probe<'a>) -> Program<'a> {
+    pub fn program_of_probe<'a>(&'a self, probe: Probe<'a>) -> Program<'a> {
         Program { command: None, args: probe.args, entrypoint_args: &[], ..self.program() }
     }
 }

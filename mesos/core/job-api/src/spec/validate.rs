@@ -32,11 +32,13 @@ pub struct Problem {
 }
 
 impl Problem {
-    pub(crate) fn new(field: impl Into<String>, text: impl Into<String>) -> Self {
+    /// Creates a problem with the field at this path.
+    pub fn new(field: impl Into<String>, text: impl Into<String>) -> Self {
         Self { field: field.into(), template_line: None, text: text.into() }
     }
 
-    pub(crate) fn in_template(file: usize, line: usize, text: String) -> Self {
+    /// Creates a problem in a line of the template with this position in `files`.
+    pub fn in_template(file: usize, line: usize, text: String) -> Self {
         Self { field: format!("files[{file}].template"), template_line: Some(line), text }
     }
 }
@@ -167,10 +169,7 @@ impl Spec {
     }
 
     /// Checks that the variables of all programs can be expanded, with these parameters of a run.
-    pub(crate) fn validate_expansion(
-        &self,
-        parameters: Option<&BTreeMap<String, String>>,
-    ) -> Result<(), Problem> {
+    pub fn validate_expansion(&self, parameters: Option<&BTreeMap<String, String>>) -> Result<(), Problem> {
         let checks = self.probes().map(|(table, probe)| (format!("{table}."), self.program_of_probe(probe)));
         for (prefix, program) in self.programs().chain(checks) {
             if let Err((field, error)) = self.expand_sample(program, parameters) {

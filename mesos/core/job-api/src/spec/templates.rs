@@ -18,7 +18,7 @@ fn in_file(file: usize, error: Error) -> Problem {
 
 impl Spec {
     /// Returns the errors that may not occur in a real task, and fails for one that does.
-    pub(crate) fn try_templates(&self) -> Result<Vec<Problem>, Problem> {
+    pub fn try_templates(&self) -> Result<Vec<Problem>, Problem> {
         let mut templates = Vec::new();
         for (position, file) in self.files.iter().enumerate().filter(|(_, file)| !file.literal) {
             let source = file.template.as_deref().unwrap_or_default();

@@ -9,7 +9,7 @@ const MASK: &str = "masked";
 
 impl Spec {
     /// Returns a job file without the keys that have their defaults, and without secrets.
-    pub(crate) fn to_file(&self) -> String {
+    pub fn to_file(&self) -> String {
         let mut document = json!(self);
         let has_secrets = mask(&mut document, &json!(self.redacted()));
         let mut text = String::new();

@@ -1,9 +1,10 @@
-//! The job file. The log stores definitions in a form of its own; see `stored`.
+//! The job file. The log stores definitions in a form of its own.
 
 mod checks;
 mod depth;
 mod diff;
 mod edition;
+mod features;
 mod file;
 mod member;
 mod parse;
@@ -11,24 +12,25 @@ mod port;
 mod print;
 mod schedule;
 mod templates;
+mod timing;
 mod units;
 mod validate;
 pub(crate) mod values;
-pub(crate) mod variables;
+pub mod variables;
 mod volume;
 mod warnings;
 
 use std::collections::BTreeMap;
 
-pub(crate) use checks::Probe;
+pub use checks::Probe;
 pub use checks::{Health, Readiness};
 pub use depth::DEPTH_MAX;
 pub use diff::Difference;
 pub use edition::{Edition, ImageUser};
-pub(crate) use file::Reference;
+pub use file::Reference;
 pub use file::{File, Mode, OnChange, Signal};
 pub use member::Member;
-pub(crate) use member::Program;
+pub use member::Program;
 pub use parse::{FileError, document, line_of};
 pub use port::{Network, Port, Protocol};
 pub use schedule::{Missed, Overlap, Schedule};
@@ -45,11 +47,10 @@ pub const FILE_BYTES_MAX: usize = 256 << 10;
 pub const INSTANCES_MAX: u32 = 100_000;
 
 /// What the executor of a task group needs. Mesos requires some of each.
-pub(crate) const EXECUTOR_RESOURCES: Requests =
-    Requests { cpus: 0.01, mem: Size(32), disk: Size(100), gpus: 0 };
+pub const EXECUTOR_RESOURCES: Requests = Requests { cpus: 0.01, mem: Size(32), disk: Size(100), gpus: 0 };
 
-/// Keys that older versions lack are serialized only if they are used, because those versions would reject them.
-pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+/// Returns whether a key can be left out. An earlier release would reject a key that it lacks.
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
@@ -215,7 +216,7 @@ impl Default for Spec {
 
 impl Spec {
     /// Returns the definition without the settings that do not affect a running task.
-    pub(crate) fn task_settings(&self) -> Self {
+    pub fn task_settings(&self) -> Self {
         Self {
             count: 1,
             manual: false,
@@ -228,27 +229,27 @@ impl Spec {
     }
 
     /// Returns whether a task of one definition is also a valid task of the other.
-    pub(crate) fn has_same_tasks(&self, other: &Self) -> bool {
+    pub fn has_same_tasks(&self, other: &Self) -> bool {
         self.task_settings() == other.task_settings()
     }
 
     /// Returns the volumes that are resources of one agent.
-    pub(crate) fn persistent_volumes(&self) -> impl Iterator<Item = &Volume> {
+    pub fn persistent_volumes(&self) -> impl Iterator<Item = &Volume> {
         self.volumes.iter().filter(|volume| volume.is_persistent())
     }
 
     /// Returns the volumes that the server creates.
-    pub(crate) fn local_volumes(&self) -> impl Iterator<Item = &Volume> {
+    pub fn local_volumes(&self) -> impl Iterator<Item = &Volume> {
         self.volumes.iter().filter(|volume| volume.is_local())
     }
 
     /// Returns the IDs of an instance's local volumes.
-    pub(crate) fn local_volume_ids(&self, index: u32) -> impl Iterator<Item = String> {
+    pub fn local_volume_ids(&self, index: u32) -> impl Iterator<Item = String> {
         self.local_volumes().map(move |volume| volume.persistence_id(&self.name, index))
     }
 
     /// Returns the persistence IDs of an instance's volumes.
-    pub(crate) fn volume_ids(&self, index: u32) -> Vec<String> {
+    pub fn volume_ids(&self, index: u32) -> Vec<String> {
         self.persistent_volumes().map(|volume| volume.persistence_id(&self.name, index)).collect()
     }
 
@@ -257,7 +258,8 @@ impl Spec {
         self.persistent_volumes().next().is_some()
     }
 
-    pub(crate) fn has_local_volumes(&self) -> bool {
+    /// Returns whether the server creates volumes for it.
+    pub fn has_local_volumes(&self) -> bool {
         self.local_volumes().next().is_some()
     }
 
@@ -278,7 +280,7 @@ impl Spec {
     }
 
     /// Returns the requests of the parts of an instance that run for as long as it does.
-    pub(crate) fn lasting_requests(&self) -> impl Iterator<Item = &Requests> {
+    pub fn lasting_requests(&self) -> impl Iterator<Item = &Requests> {
         let executor = self.is_group().then_some(&EXECUTOR_RESOURCES);
         [&self.resources].into_iter().chain(self.sidecars.iter().map(|it| &it.resources)).chain(executor)
     }
@@ -295,17 +297,17 @@ impl Spec {
     }
 
     /// Returns how many of `count` instances an update replaces at a time.
-    pub(crate) fn parallel(&self, count: u32) -> u32 {
+    pub fn parallel(&self, count: u32) -> u32 {
         self.update.parallel.unwrap_or(count.div_ceil(4))
     }
 
     /// Returns whether each instance of a service can run on only one agent.
-    pub(crate) fn is_bound_to_agents(&self) -> bool {
+    pub fn is_bound_to_agents(&self) -> bool {
         self.kind == Kind::System || self.kind == Kind::Service && self.is_stateful()
     }
 
     /// Returns whether an old task always ends before its successor starts.
-    pub(crate) fn stops_first(&self) -> bool {
+    pub fn stops_first(&self) -> bool {
         self.is_stateful() || self.kind == Kind::System || self.update.stop_first
     }
 

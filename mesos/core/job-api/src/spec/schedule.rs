@@ -105,7 +105,7 @@ impl Schedule {
     }
 
     /// Returns the last occurrence up to `time`.
-    pub(crate) fn previous(&self, time: i64) -> Option<i64> {
+    pub fn previous(&self, time: i64) -> Option<i64> {
         if let Some(seconds) = self.interval_seconds() {
             return time.checked_sub(time.checked_rem_euclid(seconds)?);
         }

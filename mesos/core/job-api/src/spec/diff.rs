@@ -24,7 +24,8 @@ pub struct Difference {
 }
 
 impl Spec {
-    pub(crate) fn redacted(&self) -> Self {
+    /// Returns it with a mask in the place of each secret.
+    pub fn redacted(&self) -> Self {
         let mut spec = self.clone();
         for secret in spec.secrets.values_mut() {
             if let Some(value) = &mut secret.value {
@@ -80,7 +81,8 @@ impl Spec {
         Ok(())
     }
 
-    pub(crate) fn differences(&self, new: &Self) -> Vec<Difference> {
+    /// Returns the fields that differ, with their secrets masked.
+    pub fn differences(&self, new: &Self) -> Vec<Difference> {
         let old_values = leaves(&json!(self));
         let new_values = leaves(&json!(new));
         let old_shown = leaves(&json!(self.redacted()));

@@ -114,12 +114,13 @@ impl From<OnChange> for String {
 }
 
 /// The use of another job's endpoints in a file.
-pub(crate) struct Reference {
+pub struct Reference {
     /// The position in `files`.
-    pub(crate) file: usize,
-    pub(crate) dependency: Dependency,
+    pub file: usize,
+    /// The endpoints that the file uses.
+    pub dependency: Dependency,
     /// Whether a change of the endpoints replaces the tasks.
-    pub(crate) restarts: bool,
+    pub restarts: bool,
 }
 
 impl Reference {
@@ -128,7 +129,7 @@ impl Reference {
     }
 
     /// Returns the name of the job to which a file of `owner` refers.
-    pub(crate) fn job<'a>(&'a self, owner: &'a Spec) -> &'a str {
+    pub fn job<'a>(&'a self, owner: &'a Spec) -> &'a str {
         if self.is_to_own_instances() { &owner.name } else { &self.dependency.job }
     }
 }
@@ -143,17 +144,19 @@ impl File {
     }
 
     /// Returns whether a running task can get another template.
-    pub(crate) fn is_editable(&self) -> bool {
+    pub fn is_editable(&self) -> bool {
         self.on_edit != OnChange::Restart
     }
 
-    pub(crate) fn has_newer_syntax(&self) -> bool {
+    /// Returns whether its template has syntax that came with release 0.1.3, which the stored form records.
+    pub fn has_newer_syntax(&self) -> bool {
         !self.literal && self.template.as_deref().is_some_and(Template::has_newer_syntax)
     }
 }
 
 impl Spec {
-    pub(crate) fn references(&self) -> Vec<Reference> {
+    /// Returns each use of a job's endpoints in the files.
+    pub fn references(&self) -> Vec<Reference> {
         let mut references = Vec::new();
         for (index, file) in self.files.iter().enumerate() {
             let restarts = file.on_change == OnChange::Restart && self.kind.is_service();
@@ -165,7 +168,7 @@ impl Spec {
     }
 
     /// Returns the names of the jobs whose endpoints the files use. [`OWN_INSTANCES`] and [`EDITED_FILES`] count as jobs.
-    pub(crate) fn referenced_jobs(&self) -> Vec<String> {
+    pub fn referenced_jobs(&self) -> Vec<String> {
         let mut jobs: Vec<_> =
             self.references().into_iter().map(|reference| reference.dependency.job).collect();
         if self.files.iter().any(File::is_editable) {
@@ -176,16 +179,18 @@ impl Spec {
         jobs
     }
 
-    pub(crate) fn lists_own_instances(&self) -> bool {
+    /// Returns whether a file lists the job's own instances.
+    pub fn lists_own_instances(&self) -> bool {
         self.references().iter().any(Reference::is_to_own_instances)
     }
 
-    pub(crate) fn files_use_secrets(&self) -> bool {
+    /// Returns whether a template inserts a secret.
+    pub fn files_use_secrets(&self) -> bool {
         self.files.iter().filter_map(File::parsed).any(|template| template.uses_secrets())
     }
 
     /// Returns whether a task of this definition becomes one of the other when its files are edited.
-    pub(crate) fn can_be_edited_into(&self, other: &Self) -> bool {
+    pub fn can_be_edited_into(&self, other: &Self) -> bool {
         let without_templates = |spec: &Self| {
             let mut settings = spec.task_settings();
             for file in settings.files.iter_mut().filter(|file| file.is_editable()) {

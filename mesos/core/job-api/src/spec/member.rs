@@ -39,20 +39,28 @@ pub struct Member {
 
 /// What the task or one other member of an instance runs.
 #[derive(Clone, Copy)]
-pub(crate) struct Program<'a> {
-    pub(crate) image: Option<&'a String>,
-    pub(crate) command: Option<&'a String>,
-    pub(crate) args: &'a [String],
-    pub(crate) entrypoint_args: &'a [String],
-    pub(crate) stop_signal: Option<&'a String>,
-    pub(crate) working_dir: Option<&'a String>,
-    pub(crate) is_sidecar: bool,
+pub struct Program<'a> {
+    /// Its image, or else the job's.
+    pub image: Option<&'a String>,
+    /// Its shell command.
+    pub command: Option<&'a String>,
+    /// Its program and arguments.
+    pub args: &'a [String],
+    /// The arguments for the image's entrypoint.
+    pub entrypoint_args: &'a [String],
+    /// The signal that asks it to stop.
+    pub stop_signal: Option<&'a String>,
+    /// Its directory.
+    pub working_dir: Option<&'a String>,
+    /// Whether it runs beside the task.
+    pub is_sidecar: bool,
     /// The variables that it has in addition to the job's.
-    pub(crate) own_env: Option<&'a BTreeMap<String, String>>,
+    pub own_env: Option<&'a BTreeMap<String, String>>,
 }
 
 impl Spec {
-    pub(crate) fn program(&self) -> Program<'_> {
+    /// Returns what the task runs.
+    pub fn program(&self) -> Program<'_> {
         Program {
             image: self.image.as_ref(),
             command: self.command.as_ref(),
@@ -65,7 +73,8 @@ impl Spec {
         }
     }
 
-    pub(crate) fn program_of<'a>(&'a self, member: &'a Member) -> Program<'a> {
+    /// Returns what an init step or a sidecar runs.
+    pub fn program_of<'a>(&'a self, member: &'a Member) -> Program<'a> {
         Program {
             image: member.image.as_ref().or(self.image.as_ref()),
             command: member.command.as_ref(),
