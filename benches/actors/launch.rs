@@ -1,17 +1,16 @@
-//! Builds and runs the actor benchmark with the feature `peers`, so that `cargo bench --bench actors` needs no flag.
+//! Builds and runs `benches/peers`, which is outside the workspace, for `cargo bench --bench actors`.
 
 use std::io;
 use std::process::{Command, ExitCode};
 
+const MANIFEST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../peers/Cargo.toml");
+
 fn main() -> io::Result<ExitCode> {
+    let arguments: Vec<_> = std::env::args_os().skip(1).collect();
     // Cargo passes `--bench` for `cargo bench`, and not for `cargo test --benches`.
-    let (bench_flags, arguments): (Vec<_>, Vec<_>) =
-        std::env::args_os().skip(1).partition(|argument| argument == "--bench");
+    let profile = if arguments.iter().any(|argument| argument == "--bench") { "release" } else { "dev" };
     let status = Command::new(env!("CARGO"))
-        .arg(if bench_flags.is_empty() { "test" } else { "bench" })
-        // The library's users do not get this workspace's profile.
-        .env("CARGO_PROFILE_BENCH_LTO", "false")
-        .args(["--package=actors-benches", "--features=peers", "--bench=actors-with-peers", "--"])
+        .args(["run", "--manifest-path", MANIFEST, "--profile", profile, "--"])
         .args(arguments)
         .status()?;
     Ok(if status.success() { ExitCode::SUCCESS } else { ExitCode::FAILURE })

@@ -8,7 +8,7 @@
 
 mod cluster;
 mod constraints;
-#[path = "../../actors/benches/counting_allocator.rs"]
+#[path = "../../peers/src/counting_allocator.rs"]
 mod counting_allocator;
 mod cycles;
 mod heterogeneous;

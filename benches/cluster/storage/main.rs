@@ -6,7 +6,7 @@
 //! part.
 
 mod calls;
-#[path = "../../actors/benches/counting_allocator.rs"]
+#[path = "../../peers/src/counting_allocator.rs"]
 mod counting_allocator;
 mod framework;
 mod listing;

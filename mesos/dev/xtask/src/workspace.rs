@@ -88,11 +88,11 @@ mod tests {
     #[test]
     fn third_party_notes_match_the_dependencies() {
         let ours: BTreeSet<String> = packages().into_iter().map(|package| package.name).collect();
-        // The fuzzer is not a workspace member, but has a third-party dependency of its own.
-        let fuzz = package("mesos/dev/xtask/fuzz".into());
+        // These are not workspace members, but have third-party dependencies of their own.
+        let outside = ["mesos/dev/xtask/fuzz", "benches/peers"].map(|directory| package(directory.into()));
         let used: BTreeSet<String> = packages()
             .into_iter()
-            .chain([fuzz])
+            .chain(outside)
             // It only selects features of crates that other packages bring in.
             .filter(|package| package.name != "mesos-features")
             .flat_map(|package| package.dependencies.into_iter().chain(package.other_dependencies))
