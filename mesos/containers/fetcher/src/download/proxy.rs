@@ -95,7 +95,7 @@ impl Proxies {
 /// Returns whether the value of `no_proxy` matches `host`.
 fn is_exempt(patterns: &str, host: &str) -> bool {
     // The matcher applies the patterns only if it has a proxy, and only to HTTP.
-    let matcher = Matcher::builder().all("proxy").no(patterns).build_lossy();
+    let matcher = Matcher::builder().all("proxy").no(patterns.replace(' ', ",")).build_lossy();
     format!("http://{host}").parse().is_ok_and(|target| matcher.intercept(&target).is_none())
 }
 
