@@ -1,6 +1,7 @@
 //! Tests that data stored by earlier releases is read without loss. The scripts in `stored/` write each fixture
 //! with that release's binary. `secure/stored.rs` has the tests that need the secure profile.
 
+mod images;
 mod jobs;
 mod storage;
 
@@ -9,13 +10,14 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::Command;
 
-use mesos_testing::{free_port, skip};
+use mesos_testing::free_port;
 use serde_json::{Value, json};
 
 use crate::harness::{Daemon, Framework, Scratch, finish, get, get_json, mesos, post_json, until};
 
-/// Written by releases 0.1.0, 0.1.1 and 0.1.2. Their agents have the same port, so a test opens them in turn.
-const ARCHIVES: [&str; 3] = ["format-1.tar.gz", "release-0.1.1.tar.gz", "release-0.1.2.tar.gz"];
+/// Written by releases 0.1.0 to 0.1.3. Their agents have the same port, so a test opens them in turn.
+const ARCHIVES: [&str; 4] =
+    ["format-1.tar.gz", "release-0.1.1.tar.gz", "release-0.1.2.tar.gz", "release-0.1.3.tar.gz"];
 
 /// The directory in which the fixture was written. The agent's `latest` links are absolute.
 const WRITTEN_IN: &str = "/tmp/mesos-stored";
@@ -139,47 +141,4 @@ fn check_agent(archive: &str) {
     let resources = agent["reserved_resources_full"]["db"].as_array().unwrap();
     assert!(resources.iter().any(|resource| resource["disk"]["persistence"]["id"] == "data"), "{agent}");
     assert_eq!(fs::read_to_string(scratch.join("agent/volumes/roles/db/data/file")).unwrap(), "precious\n");
-}
-
-#[test]
-fn image_store_runs_a_container_without_a_registry() {
-    for archive in ARCHIVES {
-        check_image_store(archive);
-    }
-}
-
-fn check_image_store(archive: &str) {
-    if !nix::unistd::geteuid().is_root() || !Path::new("/bin/busybox").exists() {
-        return skip("running the stored image requires root and busybox-static");
-    }
-    let scratch = unpack(archive);
-    fs::remove_dir_all(scratch.join("agent")).unwrap();
-    let port = free_port();
-    let address = format!("127.0.0.1:{port}");
-    let flags = [
-        "--standalone",
-        "--ip=127.0.0.1",
-        &format!("--port={port}"),
-        &format!("--runtime_dir={}", scratch.join("runtime")),
-        &format!("--cgroups_root={}", scratch.cgroups_root()),
-        "--image_providers=docker",
-        "--isolation=filesystem/linux,docker/runtime",
-        // An empty directory: there is nothing to pull from.
-        &format!("--docker_registry={}", scratch.temporary().display()),
-        &format!("--docker_store_dir={}", scratch.join("images")),
-    ];
-    let _agent = start(&scratch, "agent", &address, &flags);
-    let containers = |arguments: &[&str]| {
-        let done = finish(mesos(&scratch).arg("containers").args(arguments).env("MESOS_AGENT", &address));
-        assert_eq!(done.code, Some(0), "{arguments:?}: {done:?}");
-        done.stdout
-    };
-    let launch = ["launch", "--id=c", "--image=stored", "--volume=/bin/busybox:/busybox:ro", "--"];
-    containers(
-        &[&launch[..], &["/busybox", "sh", "-c", "/busybox cat /lower /upper; echo $STORED"]].concat(),
-    );
-    containers(&["wait", "c"]);
-    assert_eq!(containers(&["logs", "c"]), "lower layer\nupper layer\nenvironment\n");
-    let is_mounted = || fs::read_to_string("/proc/mounts").unwrap().contains(&scratch.join(""));
-    until("the root file system to be unmounted", || (!is_mounted()).then_some(()));
 }

@@ -73,6 +73,8 @@ job_file first | as ann job apply -
 job_file second | as ann job apply -
 printf '%s\n' 'name = "server"' 'command = "exec sleep 100"' 'update.healthy_for = 0' | as ann job apply -
 as admin weights set web=2.5
+# A published policy has an author and ancestors.
+as admin security add-principal operator carl "${options[@]}"
 as admin backup save backup
 
 # In the job log, the service's task stays running.

@@ -5,9 +5,13 @@ use std::fs;
 use super::{AGENT_IDENTITY, call, start, start_master, unpack};
 use crate::harness::{Daemon, Shell, until};
 
-/// Written by releases 0.1.0, 0.1.1 and 0.1.2. Their agents have the same port, so a test opens them in turn.
-const ARCHIVES: [&str; 3] =
-    ["format-1-storage.tar.gz", "release-0.1.1-storage.tar.gz", "release-0.1.2-storage.tar.gz"];
+/// Written by releases 0.1.0 to 0.1.3. Their agents have the same port, so a test opens them in turn.
+const ARCHIVES: [&str; 4] = [
+    "format-1-storage.tar.gz",
+    "release-0.1.1-storage.tar.gz",
+    "release-0.1.2-storage.tar.gz",
+    "release-0.1.3-storage.tar.gz",
+];
 
 #[test]
 fn provider_keeps_its_id_disks_and_data() {
