@@ -55,11 +55,10 @@ def make_parser() -> argparse.ArgumentParser:
 
 
 def build_last_release() -> Path:
-    number, commit = (REPOSITORY / ".ci/released/commits.txt").read_text().split()[-2:]
-    program = TARGET / "released" / f"mesos-{number}"
+    program = TARGET / "released" / f"mesos-{events.LAST_RELEASE}"
     if not program.exists():
         with tempfile.TemporaryDirectory(dir="/var/tmp") as tree:
-            archive = subprocess.check_output(["git", "archive", commit], cwd=REPOSITORY)
+            archive = subprocess.check_output(["git", "archive", events.LAST_COMMIT], cwd=REPOSITORY)
             subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
             variables = os.environ | {"CARGO_TARGET_DIR": f"{tree}/target", "OPENSSL_NO_VENDOR": "1"}
             build = ["cargo", "build", "--package", "mesos-cli", "--bin", "mesos"]

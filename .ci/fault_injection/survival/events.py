@@ -17,7 +17,10 @@ from .cluster import Cluster
 
 # Longer than a ZooKeeper session, and shorter than the master's 75 seconds for an agent.
 PARTITION_SECONDS = 20
-FEATURES = {"task_options", "images", "mounts", "bridge_network"}
+LAST_RELEASE = "0.1.3"
+LAST_COMMIT = "90dbcfb7"
+# What an agent of that release announces.
+FEATURES = {"task_options", "task_options_2", "images", "oci_process", "mounts", "bridge_network"}
 
 
 @dataclass(frozen=True)
@@ -194,7 +197,7 @@ def upgrade(cluster: Cluster, programs: Programs) -> None:
 
 def roll_back(cluster: Cluster, programs: Programs) -> None:
     assert programs.last_release is not None
-    expect("the findings before a rollback", diagnose(cluster, "--rollback 0.1.2"), {"rollback-csi-tasks"})
+    expect("the findings before a rollback", diagnose(cluster, f"--rollback {LAST_RELEASE}"), set())
     cluster.install(programs.last_release)
     restart_job_servers(cluster, programs)
     restart_agent(cluster, programs)

@@ -23,16 +23,6 @@ NOT_OFFERED: dict[str, tuple[set[Promise], str]] = {
     "standalone": ({Promise.CHECKS, Promise.STATE}, "it has no checks, and the master does not know it"),
 }
 
-OLD_AGENT_KILLS = (
-    "an agent of 0.1.2 kills the tasks with a provider's volume when it starts; the job restarts them"
-)
-
-# The tasks that an event replaces, by kind and event.
-REPLACED: dict[tuple[str, str], str] = {
-    ("built-in-csi-volume", "roll-back"): OLD_AGENT_KILLS,
-    ("provider-volume", "roll-back"): OLD_AGENT_KILLS,
-}
-
 
 def promises(kind: str) -> list[Promise]:
     missing, _ = NOT_OFFERED.get(kind, (set(), ""))

@@ -72,7 +72,6 @@ class Subject:
         self._cluster = cluster
         self._pid: int | None = None
         self._limits: Limits | None = None
-        self._earlier_tasks = 0
         self._earlier_lines = 0
         # The first reading after the event, from which the task must advance.
         self._baseline: Reading | None = None
@@ -85,11 +84,6 @@ class Subject:
         with suppress(OSError):
             return f"survivor\0{self.kind.name}\0" not in Path(f"/proc/{self._pid}/cmdline").read_text()
         return True
-
-    def expect_replacement(self) -> None:
-        self._pid = None
-        self._limits = None
-        self._earlier_tasks += 1
 
     def inspect(self, seconds: float) -> str | None:
         """Waits until each promise holds, and returns the first that does not, with the cause."""
@@ -170,7 +164,7 @@ class Subject:
         require(self._since_event().count < self._read().count, "the task does not advance")
 
     def _check_data(self) -> None:
-        """The volume has every line that this task has written, after those of any task that it replaced."""
+        """The volume has every line that this task has written."""
         assert self._pid is not None
         name = self.kind.name
         if self.kind.storage is None:
@@ -180,7 +174,7 @@ class Subject:
             directories = [file.parent for file in counts]
         require(len(directories) == 1, f"{len(directories)} directories have its data")
         starts = len((directories[0] / f"{name}.starts").read_text().split())
-        require(starts == self._earlier_tasks + 1, f"{starts} tasks have written to it")
+        require(starts == 1, f"{starts} tasks have written to it")
         numbers = (directories[0] / f"{name}.count").read_text().split()
         own = numbers[-int(numbers[-1]) :]
         require(own == [str(number + 1) for number in range(len(own))], "lines are missing")

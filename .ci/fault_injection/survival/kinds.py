@@ -38,7 +38,6 @@ class Kind:
     storage: str | None = None
     # A command that the task runs once a second, and the output that shows that its feature works.
     fact: tuple[str, str] = ("true", "")
-    is_in_last_release: bool = True
 
     @property
     def port(self) -> int:
@@ -112,13 +111,11 @@ KINDS = [
         job=f"{EDITION_2}volumes = [{{ path = 'data', size = 8 }}]",
         storage=LOCAL_VOLUMES,
         fact=("echo $HOME $OLDPWD", "/ /"),
-        is_in_last_release=False,
     ),
     Kind(
         "edition-2-group",
         job=f"{EDITION_2}files = [{{ path = '/etc/greeting', template = 'hello' }}]",
         fact=("echo $HOME $OLDPWD $(cat /etc/greeting)", "/ / hello"),
-        is_in_last_release=False,
     ),
 ]
 

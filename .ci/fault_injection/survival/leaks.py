@@ -10,9 +10,6 @@ SHARED = re.compile(
     r"csi-plugin|mesos-internal-csi|CNI-HOSTPORT-DNAT( - .*)?$|docker/netns/default$|-docker$"
 )
 
-# What an idle agent with a bridge holds, unless it is of the last release.
-NEW_IN_IDLE_AGENT = re.compile(r"^-A FORWARD -o mesos-\w+ -m conntrack |^process .* --dns-standby ")
-
 LISTINGS = """
     findmnt -rn -o TARGET | grep -E 'slaves|provisioner|containers|mounts/|staging/|netns' || true
     ip -oneline link show type veth | grep -v eth0@ || true

@@ -12,9 +12,8 @@ from ..waiting import ScenarioFailed, wait_until
 from . import events, leaks, workload
 from .cluster import Cluster
 from .events import Event, Programs
-from .exceptions import REPLACED
 from .inspection import EVENT_SECONDS, START_SECONDS, Subject, inspect_all
-from .kinds import KINDS, Kind
+from .kinds import KINDS
 from .table import Table
 
 
@@ -29,10 +28,6 @@ class Plan:
     python: Path
     events: list[Event]
 
-    def kinds(self) -> list[Kind]:
-        is_current = self.first_program == self.programs.tested
-        return [kind for kind in KINDS if is_current or kind.is_in_last_release]
-
 
 def announce(text: str) -> None:
     print(f"{time.strftime('%T')} {text}", flush=True)
@@ -41,49 +36,22 @@ def announce(text: str) -> None:
 def apply(event: Event, plan: Plan, cluster: Cluster, alive: list[Subject], table: Table) -> None:
     name = events.name_of(event)
     announce(name)
-    if event is events.roll_back:
-        purge_new_kinds(cluster, alive, table)
     event(cluster, plan.programs)
     cluster.settle()
-    replaced = {}
-    for subject in alive:
-        reason = REPLACED.get((subject.kind.name, name))
-        if reason is not None and ends_soon(subject):
-            subject.expect_replacement()
-            replaced[subject.kind.name] = reason
-    table.add(name, inspect_all(alive, EVENT_SECONDS), replaced)
+    table.add(name, inspect_all(alive, EVENT_SECONDS))
 
 
-def purge_new_kinds(cluster: Cluster, alive: list[Subject], table: Table) -> None:
-    """Removes the jobs that the last release cannot read, as the manual demands before a rollback."""
-    new = [subject for subject in alive if not subject.kind.is_in_last_release]
-    workload.purge(cluster, [subject.kind for subject in new])
-    for subject in new:
-        alive.remove(subject)
-        if not subject.has_stopped_gracefully():
-            table.fail(f"{subject.kind.name} did not stop on its signal")
-
-
-def ends_soon(subject: Subject) -> bool:
-    with suppress(ScenarioFailed):
-        wait_until("the task ends", 20, subject.is_lost)
-    return subject.is_lost()
-
-
-def stop(plan: Plan, cluster: Cluster, alive: list[Subject], idle: set[str], table: Table) -> None:
+def stop(cluster: Cluster, alive: list[Subject], idle: set[str], table: Table) -> None:
     announce("stop")
     workload.stop(cluster, [subject.kind for subject in alive])
     problems = {
         it.kind.name: None if it.has_stopped_gracefully() else "it did not stop on its signal" for it in alive
     }
-    table.add("stop", problems, {})
-    workload.destroy_volumes(cluster, plan.kinds())
+    table.add("stop", problems)
+    workload.destroy_volumes(cluster, KINDS)
 
     def leaked() -> list[str]:
-        added = sorted(leaks.holdings(cluster) - idle)
-        if plan.first_program == plan.programs.tested:
-            return added
-        return [item for item in added if not leaks.NEW_IN_IDLE_AGENT.search(item)]
+        return sorted(leaks.holdings(cluster) - idle)
 
     with suppress(ScenarioFailed):
         wait_until("nothing is left", 60, lambda: not leaked())
@@ -94,15 +62,15 @@ def stop(plan: Plan, cluster: Cluster, alive: list[Subject], idle: set[str], tab
 def fill(table: Table, plan: Plan, cluster: Cluster) -> None:
     cluster.start(plan.first_program, plan.python)
     idle = leaks.holdings(cluster)
-    workload.start(cluster, plan.kinds())
-    alive = [Subject(kind, cluster) for kind in plan.kinds()]
-    table.add("start", inspect_all(alive, START_SECONDS), {})
+    workload.start(cluster, KINDS)
+    alive = [Subject(kind, cluster) for kind in KINDS]
+    table.add("start", inspect_all(alive, START_SECONDS))
     for event in plan.events:
         if table.failures:
             return
         apply(event, plan, cluster, alive, table)
     if not table.failures:
-        stop(plan, cluster, alive, idle, table)
+        stop(cluster, alive, idle, table)
 
 
 def report_panics(layout: Layout, table: Table) -> None:

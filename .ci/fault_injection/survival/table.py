@@ -19,15 +19,15 @@ class Table:
             self._notes.append(text)
         return chr(ord("a") + self._notes.index(text))
 
-    def add(self, event: str, problems: dict[str, str | None], replaced: dict[str, str]) -> None:
-        """Adds a column. `replaced` has the reason for each task that the event was allowed to replace."""
+    def add(self, event: str, problems: dict[str, str | None]) -> None:
+        """Adds a column."""
         cells = {}
         for kind, problem in problems.items():
             if problem is not None:
                 self.fail(f"{kind} after {event}: {problem}")
                 cells[kind] = FAILED
             else:
-                cells[kind] = f"({self._note(replaced[kind])})" if kind in replaced else PASSED
+                cells[kind] = PASSED
         self._columns.append((event, cells))
 
     def fail(self, text: str) -> None:

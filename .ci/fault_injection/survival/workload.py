@@ -98,11 +98,6 @@ def stop(cluster: Cluster, kinds: list[Kind]) -> None:
     wait_until("the master has no active task", 90, lambda: not cluster.task_states())
 
 
-def purge(cluster: Cluster, kinds: list[Kind]) -> None:
-    for kind in kinds:
-        cluster.run(f"mesos job stop {kind.name} --purge")
-
-
 def destroy_volumes(cluster: Cluster, kinds: list[Kind]) -> None:
     local = [f"{kind.name}.0.data" for kind in kinds if kind.storage == LOCAL_VOLUMES]
     for name in [*CSI_VOLUMES, *local]:
