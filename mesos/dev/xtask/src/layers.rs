@@ -68,6 +68,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-fuzz-targets",
         "mesos-xtask",
         "mesos-codegen",
+        "mesos-compat",
         "mesos-features",
     ],
 ];
