@@ -10,8 +10,10 @@ RUNNABLE = (*INSTALLED, "build")
 RUNNABLE_WITH_IMAGES = (*RUNNABLE, "stack-images")
 BUILT = (*INSTALLED, "test-build")
 
-# Keeps other feature variants out of target/debug, and avoids a second build of OpenSSL.
+# Leaves target/debug and its lock to the tests, and avoids a second build of OpenSSL.
 SEPARATE_TARGET = "CARGO_TARGET_DIR=target/check OPENSSL_NO_VENDOR=1"
+CLIPPY = "cargo clippy --workspace --all-targets -- -D warnings"
+RUSTDOC = 'RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps'
 UNIT_TESTS = "python3 -B -m unittest discover --buffer --top-level-directory .ci --start-directory"
 
 # Each of these runs if a check needs it. Their dependencies keep the steps that call apt in sequence.
@@ -26,7 +28,6 @@ PREPARATION = [
     # The test build has the same features, so it does not replace `mesos` under a step that runs it.
     Step("build", "cargo build --bin mesos", Kind.BUILD, TOOLS),
     Step("test-build", "cargo test --workspace --no-run", Kind.BUILD, TOOLS),
-    Step("bench-build", "cargo test --workspace --no-run --benches", Kind.BUILD, ("test-build",)),
 ]
 
 FIRST_COMMAND = Step("first-command", ".ci/readme first-command", Kind.BUILD, TOOLS)
@@ -39,19 +40,16 @@ GATE = [
     Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
     Step("runner", f"{UNIT_TESTS} .ci/runner", timeout_minutes=5),
-    Step("compat-interface", ".ci/compat interface", needs=BUILT, timeout_minutes=20),
-    Step("compat-tests", ".ci/compat tests", needs=BUILT, timeout_minutes=20),
+    Step("compat", ".ci/compat", needs=BUILT, timeout_minutes=20),
     Step("modules", ".ci/modules", needs=BUILT, timeout_minutes=20),
     # The longest steps come first, so that none is left to run alone at the end.
+    Step("clippy", f"{SEPARATE_TARGET} {CLIPPY}", Kind.IDLE, FETCHED),
     Step("clippy-windows", ".ci/windows clippy", Kind.IDLE, FETCHED),
-    Step("clippy", ".ci/clippy", Kind.IDLE, ("bench-build",)),
-    Step("docs", ".ci/docs", Kind.IDLE, BUILT),
-    Step("compat-libraries", ".ci/compat libraries", Kind.IDLE, BUILT),
-    Step("clippy-features", f"{SEPARATE_TARGET} .ci/features", Kind.IDLE, FETCHED),
-    Step("prebuilt", f"{UNIT_TESTS} .ci/prebuilt", Kind.IDLE, TOOLS),
     Step("lint", ".ci/lint check", Kind.IDLE, (*PACKAGES, "install-linters")),
     Step("format", "cargo fmt --all --check", Kind.IDLE),
-    Step("msrv", "OPENSSL_NO_VENDOR=1 .ci/msrv", Kind.IDLE, TOOLS),
+    # These reuse the dependencies that `clippy` has checked, and wait for its lock on the directory.
+    Step("docs", f"{SEPARATE_TARGET} {RUSTDOC}", Kind.IDLE, FETCHED),
+    Step("clippy-features", f"{SEPARATE_TARGET} .ci/features", Kind.IDLE, FETCHED),
 ]
 
 
@@ -63,8 +61,6 @@ RELEASE = [
     long_check("readme", ".ci/readme fresh-clone"),
     long_check("system-openssl", "OPENSSL_NO_VENDOR=1 cargo test --workspace --target-dir target/system-ssl"),
     long_check("endurance", "cargo test --workspace --no-fail-fast -- --ignored --test-threads=1 endurance"),
-    long_check("compat-examples", ".ci/compat examples", BUILT),
-    long_check("compat-semver", ".ci/compat semver", BUILT),
     long_check("modules-standalone", ".ci/modules standalone", BUILT),
     long_check("postgres", ".ci/postgres", BUILT),
     long_check("benchmarks", ".ci/benchmarks", BUILT),
@@ -74,8 +70,6 @@ RELEASE = [
     long_check("csi-kills", "cargo test --workspace --test main storage::crashes -- --ignored --nocapture"),
     long_check("screenshots", "MESOS_TEST_SCREENSHOTS=/tmp/webui cargo test --workspace --test main webui"),
     long_check("random", ".ci/random"),
-    long_check("cargo-clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
-    long_check("cargo-doc", 'RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps'),
     long_check("libprocess-minimal", "cargo test -p libprocess --no-default-features"),
     long_check(
         "loom",

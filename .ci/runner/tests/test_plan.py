@@ -5,7 +5,7 @@ import re
 import unittest
 
 from .. import plan
-from ..step import REPOSITORY
+from ..step import REPOSITORY, Kind
 
 STEPS = [*plan.PREPARATION, plan.FIRST_COMMAND, *plan.GATE, *plan.RELEASE]
 
@@ -23,6 +23,13 @@ class PlanTest(unittest.TestCase):
         for index, step in enumerate(STEPS):
             earlier = {other.name for other in plan.PREPARATION[:index]}
             self.assertLessEqual(set(step.needs), earlier, step.name)
+
+    def test_idle_steps_do_not_lock_the_target_directory_of_the_tests(self) -> None:
+        idle = [step for step in STEPS if step.kind is Kind.IDLE]
+        compiling = [step for step in idle if re.search(r"cargo (?!fmt)", step.command)]
+        self.assertTrue(compiling)
+        for step in compiling:
+            self.assertTrue(step.command.startswith(plan.SEPARATE_TARGET), step.name)
 
     def test_every_documented_longer_check_is_a_step(self) -> None:
         section = read("CONTRIBUTING.md").split("\n## Longer checks\n")[1].split("\n## ")[0]
