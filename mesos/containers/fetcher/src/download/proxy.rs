@@ -138,6 +138,7 @@ mod tests {
             ("*", "10.0.0.1", true),
             ("", "example.org", false),
             ("a, Example.org", "example.org:81", true),
+            ("a example.org", "example.org", true),
             (".example.org", "example.org", true),
             ("example.org", "files.example.org.", true),
             ("example.org", "badexample.org", false),
