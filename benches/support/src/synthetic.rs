@@ -164,11 +164,12 @@ impl Agent {
 
 /// Encodes a registration with all features, without which a job with files is not placed on the agent.
 fn announced(registration: &RegisterSlaveMessage) -> Vec<u8> {
-    let mut announcement = AgentAnnouncement::default();
-    announcement.release = Some(mesos_daemon::version::RELEASE.to_owned());
-    announcement.features = Feature::ALL.map(|feature| feature.name().to_owned()).to_vec();
-    let mut extension = RegistrationExtension::default();
-    extension.announcement = Some(announcement);
+    let announcement = AgentAnnouncement {
+        release: Some(mesos_daemon::version::RELEASE.to_owned()),
+        features: Feature::ALL.map(|feature| feature.name().to_owned()).to_vec(),
+        ..AgentAnnouncement::default()
+    };
+    let extension = RegistrationExtension { announcement: Some(announcement) };
     let mut bytes = registration.encode_wire();
     bytes.extend(mesos_api::protobuf::encode(&extension));
     bytes

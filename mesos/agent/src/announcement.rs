@@ -10,8 +10,7 @@ use crate::process::AgentProcess;
 impl AgentProcess {
     /// Sends a registration or reregistration with the announcement.
     pub(crate) fn send_announced<M: WireMessage>(&self, cx: &Context<Self>, master: &Upid, message: &M) {
-        let mut extension = RegistrationExtension::default();
-        extension.announcement = Some(self.announcement());
+        let extension = RegistrationExtension { announcement: Some(self.announcement()) };
         let mut bytes = message.encode_wire();
         bytes.extend(protobuf::encode(&extension));
         cx.send_raw(master, M::wire_name(), bytes);
@@ -25,10 +24,10 @@ impl AgentProcess {
             isolation: &flags.isolation,
             has_bridge: flags.bridge_network.is_some(),
         };
-        let mut announcement = AgentAnnouncement::default();
-        announcement.release = Some(mesos_daemon::version::RELEASE.to_owned());
-        announcement.features = settings.features().into_iter().map(|it| it.name().to_owned()).collect();
-        announcement.latest_destroy = self.latest_destroy.uuid.clone();
-        announcement
+        AgentAnnouncement {
+            release: Some(mesos_daemon::version::RELEASE.to_owned()),
+            features: settings.features().into_iter().map(|it| it.name().to_owned()).collect(),
+            latest_destroy: self.latest_destroy.uuid.clone(),
+        }
     }
 }

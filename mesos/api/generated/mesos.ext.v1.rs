@@ -54,7 +54,6 @@ pub struct Registry {
     pub deactivated_agents: crate::protobuf::runtime::alloc::vec::Vec<DeactivatedAgent>,
 }
 /// What an agent says about itself whenever it registers or reregisters.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct AgentAnnouncement {
@@ -74,7 +73,6 @@ pub struct AgentAnnouncement {
 }
 /// An extension field appended to a serialized `RegisterSlaveMessage` or `ReregisterSlaveMessage`. Other masters
 /// ignore it.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct RegistrationExtension {
@@ -82,7 +80,6 @@ pub struct RegistrationExtension {
     pub announcement: ::core::option::Option<AgentAnnouncement>,
 }
 /// The response of the master's `/api/ext/v1/scheduler/agents`.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct AgentDirectory {
@@ -103,7 +100,6 @@ pub struct AgentDirectory {
 }
 /// Nested message and enum types in `AgentDirectory`.
 pub mod agent_directory {
-    #[non_exhaustive]
     #[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
     #[prost(prost_path = "crate::protobuf::runtime")]
     pub struct Agent {
@@ -139,7 +135,6 @@ pub mod agent_directory {
     }
     /// Nested message and enum types in `Agent`.
     pub mod agent {
-        #[non_exhaustive]
         #[derive(
             Clone,
             Copy,
@@ -189,7 +184,6 @@ pub mod agent_directory {
                 }
             }
         }
-        #[non_exhaustive]
         #[derive(
             Clone,
             Copy,
@@ -235,7 +229,6 @@ pub mod agent_directory {
     }
 }
 /// What quotas leave to the roles of the caller's frameworks. Offered resources count as free.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct QuotaUsage {
@@ -251,7 +244,6 @@ pub struct QuotaUsage {
 /// Nested message and enum types in `QuotaUsage`.
 pub mod quota_usage {
     /// An amount is negative if the role has more than that.
-    #[non_exhaustive]
     #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
     #[prost(prost_path = "crate::protobuf::runtime")]
     pub struct Role {
@@ -1364,7 +1356,6 @@ pub struct VolumeAdmittedMessage {
     >,
 }
 /// The DESTROY operations that one agent has not confirmed.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct UnconfirmedDestroys {
@@ -1382,7 +1373,6 @@ pub struct UnconfirmedDestroys {
 }
 /// Nested message and enum types in `UnconfirmedDestroys`.
 pub mod unconfirmed_destroys {
-    #[non_exhaustive]
     #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
     #[prost(prost_path = "crate::protobuf::runtime")]
     pub struct Destroy {
@@ -1396,7 +1386,6 @@ pub mod unconfirmed_destroys {
     }
 }
 /// An agent that may keep a hostname which its certificate lacks, because it was admitted before masters checked that.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct HostnameExemption {
@@ -1408,7 +1397,6 @@ pub struct HostnameExemption {
     #[prost(string, required, tag = "3")]
     pub ip: crate::protobuf::runtime::alloc::string::String,
 }
-#[non_exhaustive]
 #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct Handover {
@@ -1434,7 +1422,6 @@ pub struct Handover {
     pub are_hostnames_checked: ::core::option::Option<bool>,
 }
 /// An extension field appended to the serialized Mesos registry, like those of `Registry`.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct RegistryHandover {

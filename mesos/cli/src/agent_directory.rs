@@ -40,9 +40,11 @@ async fn request(master: &Api) -> anyhow::Result<Option<AgentDirectory>> {
 async fn without_features(master: &Api) -> anyhow::Result<AgentDirectory> {
     let listed = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default();
     let entry = |info: AgentInfo, state: State| {
-        let mut agent = Agent::default();
-        agent.agent_id = info.id.unwrap_or_default();
-        agent.hostname = Some(info.hostname);
+        let mut agent = Agent {
+            agent_id: info.id.unwrap_or_default(),
+            hostname: Some(info.hostname),
+            ..Agent::default()
+        };
         agent.set_state(state);
         agent
     };

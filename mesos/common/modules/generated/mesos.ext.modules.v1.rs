@@ -262,7 +262,6 @@ pub struct GetApproverResponse {
     #[prost(double, tag = "2")]
     pub valid_secs: f64,
 }
-#[non_exhaustive]
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AuthorizeRequest {
     /// Unset for an anonymous subject.
@@ -276,7 +275,6 @@ pub struct AuthorizeRequest {
     pub object: ::core::option::Option<AuthorizationObject>,
 }
 /// The action determines which fields are set. The values of secrets are masked.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AuthorizationObject {
     /// A role, a principal or a path.

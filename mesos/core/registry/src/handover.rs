@@ -40,17 +40,18 @@ impl Handover {
     }
 
     pub(crate) fn encode(&self, master_id: Option<&str>) -> Vec<u8> {
-        let mut handover = ext::Handover::default();
-        handover.unconfirmed_destroys = self.destroys.values().cloned().collect();
-        handover.is_restored = self.is_restored.then_some(true);
-        handover.hostname_exemptions = self.hostname_exemptions.values().cloned().collect();
-        handover.are_hostnames_checked = self.are_hostnames_checked.then_some(true);
+        let mut handover = ext::Handover {
+            unconfirmed_destroys: self.destroys.values().cloned().collect(),
+            is_restored: self.is_restored.then_some(true),
+            hostname_exemptions: self.hostname_exemptions.values().cloned().collect(),
+            are_hostnames_checked: self.are_hostnames_checked.then_some(true),
+            ..ext::Handover::default()
+        };
         if handover == ext::Handover::default() {
             return Vec::new();
         }
         handover.master_id = master_id.map(str::to_owned);
-        let mut stored = ext::RegistryHandover::default();
-        stored.handover = Some(handover);
+        let stored = ext::RegistryHandover { handover: Some(handover) };
         protobuf::encode(&stored)
     }
 }
@@ -133,8 +134,7 @@ mod tests {
 
     #[test]
     fn handover_outlasts_a_failover_unless_an_older_master_has_led() {
-        let mut destroys = UnconfirmedDestroys::default();
-        destroys.agent_id = "agent".into();
+        let mut destroys = UnconfirmedDestroys { agent_id: "agent".into(), ..UnconfirmedDestroys::default() };
         destroys.destroys.push(Destroy::default());
         let mut registry = Registry::new();
         elect(&mut registry, "first");

@@ -54,9 +54,6 @@ pub(crate) fn generate(package: &Path, out: &Path) -> Result<(), Box<dyn Error>>
     for id in names::ORDERED {
         config.type_attribute(format!(".{id}"), "#[derive(PartialOrd, Ord)]");
     }
-    for name in names::EXTENSIBLE {
-        config.type_attribute(format!(".mesos.ext.v1.{name}"), "#[non_exhaustive]");
-    }
     patch::clear_deprecations(&mut files);
     config.compile_fds(files)?;
 

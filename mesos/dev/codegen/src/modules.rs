@@ -38,9 +38,6 @@ pub(crate) fn generate(package: &Path, out: &Path) -> Result<(), Box<dyn Error>>
     LARGE.iter().for_each(|field| {
         config.boxed(format!(".mesos.ext.modules.v1.{field}"));
     });
-    for message in ["AuthorizeRequest", "AuthorizationObject"] {
-        config.type_attribute(format!(".mesos.ext.modules.v1.{message}"), "#[non_exhaustive]");
-    }
     configure()
         .out_dir(out)
         .extern_path(".mesos.v1", "::mesos_api::v1")

@@ -40,8 +40,8 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
 }
 
 fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {
-    let mut directory = AgentDirectory::default();
-    directory.may_be_incomplete = Some(snapshot.may_lack_agents);
+    let mut directory =
+        AgentDirectory { may_be_incomplete: Some(snapshot.may_lack_agents), ..AgentDirectory::default() };
     directory.agents.extend(snapshot.agents.values().map(|agent| registered(agent, inferred)));
     for (id, info) in snapshot.recovered_agents.iter() {
         let mut expected = entry(id, State::Expected);
@@ -67,8 +67,7 @@ fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {
 }
 
 fn entry(id: &AgentId, state: State) -> Agent {
-    let mut entry = Agent::default();
-    entry.agent_id = id.clone();
+    let mut entry = Agent { agent_id: id.clone(), ..Agent::default() };
     entry.set_state(state);
     entry
 }

@@ -95,11 +95,11 @@ fn of_role(role: &str, remainders: &[Remainder<'_>]) -> quota_usage::Role {
         }
         guarantees.extend(remainder.guarantees.clone());
     }
-    let mut entry = quota_usage::Role::default();
-    entry.role = role.to_owned();
-    entry.remaining_limits = amounts(limits);
-    entry.remaining_guarantees = amounts(guarantees);
-    entry
+    quota_usage::Role {
+        role: role.to_owned(),
+        remaining_limits: amounts(limits),
+        remaining_guarantees: amounts(guarantees),
+    }
 }
 
 /// Describes the roles of the caller's frameworks. A job server also gets the roles for which it has no job yet.
@@ -118,9 +118,10 @@ pub(super) fn of(snapshot: &Snapshot, caller: &Caller, is_job_server: bool) -> O
     let with_quota = snapshot.quotas.keys().filter(|_| is_job_server);
     let roles: BTreeSet<_> = own.flat_map(|info| &info.roles).chain(with_quota).collect();
     let unused = charges.unused.iter().map(|(name, amount)| (name.as_str().to_owned(), amount.as_f64()));
-    let mut usage = QuotaUsage::default();
-    usage.roles = roles.into_iter().map(|role| of_role(role, &remainders)).collect();
-    usage.available_headroom = amounts(unused.collect());
-    usage.required_headroom = amounts(required);
+    let usage = QuotaUsage {
+        roles: roles.into_iter().map(|role| of_role(role, &remainders)).collect(),
+        available_headroom: amounts(unused.collect()),
+        required_headroom: amounts(required),
+    };
     Some(usage)
 }

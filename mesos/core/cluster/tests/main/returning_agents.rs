@@ -112,10 +112,11 @@ fn only_an_agent_with_a_stored_exemption_keeps_a_hostname_that_its_certificate_l
     let mut world = World::new();
     let [(old, old_link), (proven, proven_link)] = [(); 2].map(|()| world.agent(RESOURCES));
     let [old_report, proven_report] = [&old, &proven].map(|id| world.reregistration_of(id));
-    let mut exemption = ext::HostnameExemption::default();
-    exemption.agent_id = old.clone();
-    exemption.hostname = old_report.slave.hostname.clone();
-    exemption.ip = peer(old_link).ip;
+    let exemption = ext::HostnameExemption {
+        agent_id: old.clone(),
+        hostname: old_report.slave.hostname.clone(),
+        ip: peer(old_link).ip,
+    };
     let mut stored = ext::RegistryHandover::default();
     let handover = stored.handover.insert(ext::Handover::default());
     handover.master_id = world.registry.master().map(|master| master.id.clone());

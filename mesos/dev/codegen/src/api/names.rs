@@ -2,19 +2,6 @@
 
 use heck::{ToSnakeCase, ToUpperCamelCase};
 
-/// The messages of `mesos.ext.v1` that can gain fields, with their nested types. The others were released as
-/// exhaustive types.
-pub(crate) const EXTENSIBLE: [&str; 8] = [
-    "AgentAnnouncement",
-    "AgentDirectory",
-    "Handover",
-    "HostnameExemption",
-    "QuotaUsage",
-    "RegistrationExtension",
-    "RegistryHandover",
-    "UnconfirmedDestroys",
-];
-
 /// Messages that also derive `Ord`, so that they can be keys of ordered maps.
 pub(crate) const ORDERED: [&str; 10] = [
     "mesos.v1.AgentID",

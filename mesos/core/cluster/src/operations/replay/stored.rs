@@ -111,10 +111,11 @@ impl Destroyed {
     }
 
     fn to_stored(&self) -> Option<ext::unconfirmed_destroys::Destroy> {
-        let mut stored = ext::unconfirmed_destroys::Destroy::default();
-        stored.uuid = self.request.as_ref()?.uuid.clone();
-        stored.volume = self.volume.to_proto();
-        stored.successor = self.successor.as_ref().map(Resource::to_proto);
+        let stored = ext::unconfirmed_destroys::Destroy {
+            uuid: self.request.as_ref()?.uuid.clone(),
+            volume: self.volume.to_proto(),
+            successor: self.successor.as_ref().map(Resource::to_proto),
+        };
         Some(stored)
     }
 }

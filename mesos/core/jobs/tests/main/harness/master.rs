@@ -653,14 +653,18 @@ impl Model {
     }
 
     fn directory(&self) -> AgentDirectory {
-        let mut directory = AgentDirectory::default();
-        directory.quota_usage = self.quota_usage();
-        directory.may_be_incomplete = Some(self.now < self.incomplete_until);
-        directory.drain_locked = Some(self.is_drain_locked);
-        directory.time = Some(on_master_clock(self.now));
+        let mut directory = AgentDirectory {
+            quota_usage: self.quota_usage(),
+            may_be_incomplete: Some(self.now < self.incomplete_until),
+            drain_locked: Some(self.is_drain_locked),
+            time: Some(on_master_clock(self.now)),
+            ..AgentDirectory::default()
+        };
         for name in self.agents.keys() {
-            let mut agent = agent_directory::Agent::default();
-            agent.agent_id = name.as_str().into();
+            let mut agent = agent_directory::Agent {
+                agent_id: name.as_str().into(),
+                ..agent_directory::Agent::default()
+            };
             agent.set_state(match self.condition(name) {
                 Condition::Unknown => continue,
                 Condition::Absent => State::Expected,

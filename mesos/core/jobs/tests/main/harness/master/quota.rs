@@ -57,9 +57,11 @@ impl Model {
         if !self.has_quota() {
             return None;
         }
-        let mut usage = QuotaUsage::default();
-        usage.available_headroom = cpus(self.unused_cpus());
-        usage.required_headroom = cpus(f64::from(self.idle_guarantee) / 10.0);
+        let mut usage = QuotaUsage {
+            available_headroom: cpus(self.unused_cpus()),
+            required_headroom: cpus(f64::from(self.idle_guarantee) / 10.0),
+            ..QuotaUsage::default()
+        };
         for role in self.framework.iter().flat_map(|framework| &framework.roles) {
             let mut entry = quota_usage::Role::default();
             entry.role.clone_from(role);
