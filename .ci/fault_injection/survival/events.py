@@ -183,7 +183,8 @@ def expect(description: str, found: set[str], expected: set[str]) -> None:
 
 def upgrade(cluster: Cluster, programs: Programs) -> None:
     cluster.install(programs.tested)
-    expect("the findings before an upgrade", diagnose(cluster), set())
+    # The job `edition-2` has a volume with a relative path, which gets a warning under that edition.
+    expect("the findings before an upgrade", diagnose(cluster), {"upgrade-job-warning"})
     restart_masters(cluster, programs)
     cluster.settle()
     listed = json.loads(cluster.run("mesos agents --features --json"))["agents"][0]
