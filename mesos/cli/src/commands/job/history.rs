@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use mesos_job_api::Spec;
-use mesos_job_api::view::{History, StoredVersion, VersionResult, format_time};
+use mesos_job_api::view::{StoredVersion, VersionResult, format_time};
 use serde_json::json;
 
 use super::client::Client;
