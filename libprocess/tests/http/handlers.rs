@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use libprocess::http::{Response, Route};
+use libprocess::http::Response;
 use libprocess::{Context, Node, Pid, Process};
 
 use super::support::Raw;

@@ -13,6 +13,18 @@ pub(crate) const UNSUPPORTED: &str = "it runs release 0.1.2 or earlier, which th
 pub(crate) const GO_THROUGH_PREVIOUS: &str =
     "upgrade the whole cluster to release 0.1.3 first, with the CLI and the manual of that release";
 
+/// The error for such a daemon, with its name.
+#[derive(Debug)]
+pub(crate) struct UnsupportedRelease(pub(crate) String);
+
+impl std::fmt::Display for UnsupportedRelease {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "cannot use {}: {UNSUPPORTED}; {GO_THROUGH_PREVIOUS}", self.0)
+    }
+}
+
+impl std::error::Error for UnsupportedRelease {}
+
 /// Returns whether a daemon is known to run a release before [`PREVIOUS`]. Such a release reports no number. Neither
 /// does Apache Mesos, but that has no `/metrics`.
 pub(crate) async fn is_unsupported(daemon: &Api) -> bool {

@@ -3,6 +3,7 @@
 use nix::sys::signal::Signal;
 
 use super::{SERVICE, running, start_job_that_cannot_restart, write};
+use crate::doctor::mock::Mock;
 use crate::harness::{Cluster, Daemon, Shell, get, until};
 
 #[test]
@@ -26,6 +27,39 @@ fn drain_respects_min_healthy_and_can_move_the_tasks_first() {
     let last = format!("maintenance drain {} --migrate --migrate-timeout 1secs", agents[0]);
     shell.fails(&last, "deactivated but not drained");
     assert_eq!(running(&shell, "web", "task_id"), tasks);
+}
+
+#[test]
+fn drain_is_refused_with_a_job_server_of_an_unsupported_release() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE]);
+    shell.output("job apply web.toml");
+    let tasks = running(&shell, "web", "task_id");
+    let agent = running(&shell, "web", "agent_id").remove(0);
+    let server = Mock::healthy().with("/metrics", "any", 1).serve();
+    let drain = format!("maintenance drain {agent} --server {server}");
+    shell.fails(&drain, "to release 0.1.3 first");
+    assert_eq!(running(&shell, "web", "task_id"), tasks);
+    shell.output(&format!("{drain} --force --wait"));
+}
+
+#[test]
+fn masks_are_not_sent_to_a_server_that_would_store_them() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE, "secrets.KEY.value = 'hidden'"]);
+    shell.output("job apply web.toml");
+    let tasks = running(&shell, "web", "task_id");
+    write(&shell, "web", &[SERVICE, "secrets.KEY.value = '***'"]);
+    shell.output("job apply web.toml");
+    assert_eq!(running(&shell, "web", "task_id"), tasks);
+
+    let previous = Mock::healthy()
+        .with("/jobs/v1/server", "unclaimed", serde_json::json!({}))
+        .with("/jobs/v1/server", "knows_features", true)
+        .serve();
+    shell.fails(&format!("job apply web.toml --server {previous}"), "would replace a secret with its mask");
 }
 
 #[test]

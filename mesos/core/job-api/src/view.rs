@@ -137,6 +137,9 @@ pub struct ServerStatus {
     pub unclaimed: BTreeMap<String, usize>,
     /// Whether it knows the features of all agents, and so refuses an update that none can run.
     pub knows_features: bool,
+    /// Whether a mask in an applied definition keeps the job's secret. A server of release 0.1.3 stores the mask.
+    #[serde(default)]
+    pub keeps_masked_secrets: bool,
     /// What the server waits for after its log was restored or lost.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting: Option<AgentWait>,

@@ -122,11 +122,6 @@ impl Agenda {
         }
     }
 
-    /// Returns when a job advances next. After a [`wake`](Self::wake), that is earlier than the job itself knows.
-    pub(crate) fn due_of(&self, name: &str) -> Time {
-        self.entries.get(name).map_or(Time::MAX, |entry| entry.due)
-    }
-
     pub(crate) fn due_by(&self, now: Time) -> Names {
         self.by_time.iter().take_while(|(due, _)| *due <= now).map(|(_, name)| name.clone()).collect()
     }

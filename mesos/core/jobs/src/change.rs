@@ -64,11 +64,11 @@ impl Scheduler {
             Change::Apply { spec: file, volumes } => {
                 job.apply(spec, Tasks::KeepIfSame, now);
                 job.record_file(&file);
-                job.allow_volume_change(volumes, now);
+                job.allow_volume_change(volumes);
             }
             Change::Rollback { version, volumes } => {
                 job.roll_back(version, spec, now)?;
-                job.allow_volume_change(volumes, now);
+                job.allow_volume_change(volumes);
             }
             Change::Run { parameters } => {
                 if is_unverified {
@@ -105,19 +105,18 @@ impl Scheduler {
             self.inventory.want(Scope::Everything);
         }
         self.subscription.retry_role(&job.spec().role);
-        // A change without an effect must not cancel the step that an event has just made due.
-        job.due = job.due.min(self.agenda.due_of(name));
+        // Only a step stores a change, even one that affects no task.
+        job.due = now;
         self.agenda.record(name, job);
         Ok(Rollout { run, ..job.header.rollout.clone() })
     }
 }
 
 impl Job {
-    fn allow_volume_change(&mut self, volumes: Volumes, now: Time) {
+    fn allow_volume_change(&mut self, volumes: Volumes) {
         self.volumes = volumes;
         if volumes == Volumes::MayChange {
             self.forget_inherited_volumes();
-            self.due = now;
         }
     }
 

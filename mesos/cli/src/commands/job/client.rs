@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 use crate::api::{Api, NotFound, RequestError, retry_without_leader};
 use crate::args::Master;
 use crate::args::job::{Addresses, Server};
-use crate::release;
+use crate::release::{self, UnsupportedRelease};
 
 const ROLE: &str = "job server";
 /// How long to wait for a server when there is another candidate.
@@ -105,12 +105,7 @@ impl Client {
             if !self.has_responded.load(Ordering::Relaxed)
                 && timeout(RELEASE_TIMEOUT, release::is_unsupported(server)).await == Ok(true)
             {
-                bail!(
-                    "cannot use {}: {}; {}",
-                    server.name(),
-                    release::UNSUPPORTED,
-                    release::GO_THROUGH_PREVIOUS
-                );
+                bail!(UnsupportedRelease(server.name()));
             }
             server.send_to_leader(method, path, &HeaderMap::new(), body.as_bytes()).await
         };

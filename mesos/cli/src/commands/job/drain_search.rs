@@ -16,6 +16,7 @@ use crate::api::{Api, Refused, retry_without_leader};
 use crate::args::maintenance::Drain;
 use crate::commands::agent_name::unregistered;
 use crate::output::{note, plain};
+use crate::release::UnsupportedRelease;
 
 /// The search for the jobs on the agents of one drain.
 pub(crate) struct JobSearch<'a> {
@@ -90,8 +91,12 @@ impl<'a> JobSearch<'a> {
         }
     }
 
-    /// Only warns by default, because an agent must be drainable while the job server is down.
+    /// Only warns by default, because an agent must be drainable while the job server is down. A server of
+    /// another release is not down, and its own CLI can protect its jobs.
     pub(crate) fn go_on_unchecked(&self, error: &Error) -> Result<()> {
+        if error.is::<UnsupportedRelease>() && !self.args.force {
+            bail!("nothing was drained: {error:#}");
+        }
         self.go_on_despite(&format!("cannot check the effect on jobs: {error:#}"))
     }
 

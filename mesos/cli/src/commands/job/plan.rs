@@ -35,9 +35,9 @@ pub(super) async fn plan(args: &File) -> Result<()> {
     files::fail_with_all(errors)
 }
 
-async fn plan_one(client: &Client, args: &File, JobFile { mut spec, text, origin }: JobFile) -> Result<()> {
-    let mut plan =
-        client.plan(&text, args.change_volumes.into()).await.map_err(|error| origin.explain(error))?;
+async fn plan_one(client: &Client, args: &File, file: JobFile) -> Result<()> {
+    let mut plan = client.plan(&file, args.change_volumes.into()).await?;
+    let JobFile { mut spec, origin, .. } = file;
     let status = match plan.version {
         Some(_) => client.status(&spec.name).await.ok(),
         None => None,

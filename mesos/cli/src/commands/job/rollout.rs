@@ -44,18 +44,19 @@ pub(super) async fn apply(args: &Waited<File>) -> Result<()> {
     Ok(())
 }
 
-async fn apply_one(
-    Waited { what, detach }: &Waited<File>,
-    JobFile { spec, text, origin }: JobFile,
-) -> Result<()> {
-    for warning in spec.warnings() {
+async fn apply_one(Waited { what, detach }: &Waited<File>, file: JobFile) -> Result<()> {
+    for warning in file.spec.warnings() {
         note(&plain(&format!("warning: {warning}")));
     }
     let client = Client::new(&what.server).await?;
-    let rollout =
-        client.apply(&text, what.change_volumes.into()).await.map_err(|error| origin.explain(error))?;
-    let submission =
-        Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false, scales: false };
+    let rollout = client.apply(&file, what.change_volumes.into()).await?;
+    let submission = Submission {
+        server: &what.server,
+        job: &file.spec.name,
+        detach: *detach,
+        removes: false,
+        scales: false,
+    };
     submission.follow(&client, rollout).await
 }
 

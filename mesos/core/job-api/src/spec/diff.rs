@@ -50,8 +50,12 @@ impl Spec {
     /// Fails if a mask stands for no secret of that definition, so that it is never stored as one.
     pub fn unmask(&mut self, current: &Self) -> Result<(), Problem> {
         let restore = |value: &mut String, stored: Option<&String>, field: String| {
-            let missing =
-                || Problem::new(field, "is masked, and the job has no such secret; write its value");
+            let missing = || {
+                Problem::new(
+                    field,
+                    "is masked, and does not identify one of the job's secrets; write its value",
+                )
+            };
             value.clone_from(stored.ok_or_else(missing)?);
             Ok(())
         };
@@ -62,10 +66,15 @@ impl Spec {
             }
         }
         // The rest of a URI must be unchanged, so that its secret reaches no other server.
-        let mut unused: Vec<_> = current.uris.iter().collect();
+        let written = self.uris.clone();
         for (index, uri) in self.uris.iter_mut().enumerate().filter(|(_, uri)| has_mask(uri)) {
-            let position = unused.iter().position(|stored| redact::uri(stored) == **uri);
-            restore(uri, position.map(|position| unused.remove(position)), format!("uris[{index}]"))?;
+            let candidates: Vec<_> =
+                current.uris.iter().filter(|stored| redact::uri(stored) == **uri).collect();
+            let count = |uris: &[String]| uris.iter().filter(|other| *other == uri).count();
+            // URIs that differ only in their secrets are told apart by their order, so none may be missing.
+            let is_certain = count(&written) == candidates.len();
+            let stored = candidates.get(count(&written[..index])).filter(|_| is_certain);
+            restore(uri, stored.copied(), format!("uris[{index}]"))?;
         }
         let health = self.health.as_mut().map(|check| &mut check.headers);
         let readiness = self.readiness.as_mut().map(|check| &mut check.headers);
@@ -79,6 +88,11 @@ impl Spec {
             }
         }
         Ok(())
+    }
+
+    /// Returns whether a mask stands in the place of a secret.
+    pub fn has_masks(&self) -> bool {
+        self.clone().unmask(&Self::default()).is_err()
     }
 
     /// Returns the fields that differ, with their secrets masked.

@@ -101,6 +101,7 @@ impl Scheduler {
             waiting: self.agent_wait(),
             is_checking_log: self.is_checking_log(),
             knows_features: self.inventory.knows_all_features(),
+            keeps_masked_secrets: true,
             ..ServerStatus::default()
         };
         for found in

@@ -1,5 +1,6 @@
 //! Job files.
 
+use mesos_job_api::spec::Edition;
 use mesos_job_api::view::format_time;
 use mesos_job_api::{Change, Spec, Volumes};
 use mesos_jobs::Error;
@@ -192,7 +193,8 @@ fn read_spec(harness: &Harness) -> Spec {
 #[test]
 fn spec_that_is_read_and_applied_again_loses_nothing() {
     let mut harness = Harness::new(&["a"]);
-    harness.apply(WITH_SECRETS).run(30).fail_over(0).run(5);
+    harness.apply(WITH_SECRETS).run(30);
+    harness.fail_over(0).run(5);
     let file = |harness: &Harness| harness.scheduler.definition("job", None, &|_| true).unwrap();
     let before = file(&harness);
     assert!(before.file.contains("edition = 2") && before.file.contains("keep_count = true"), "{before:?}");
@@ -209,6 +211,18 @@ fn spec_that_is_read_and_applied_again_loses_nothing() {
 }
 
 #[test]
+fn change_that_affects_no_task_is_stored() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("command = 'a'").run(300);
+    harness.apply("edition = 2; command = 'a'; keep_count = true").run(1);
+    harness.fail_over(0).run(30);
+    let stored = harness.status().spec;
+    assert!(stored.keep_count);
+    assert_eq!(stored.edition, Edition::Second);
+    assert_eq!(harness.launches().len(), 1);
+}
+
+#[test]
 fn mask_that_stands_for_no_secret_is_refused() {
     let mut harness = Harness::new(&["a"]);
     harness.apply(WITH_SECRETS).run(30);
@@ -216,6 +230,7 @@ fn mask_that_stands_for_no_secret_is_refused() {
         ("other", "secrets.KEY.value = '***'", "secrets.KEY.value"),
         ("job", "secrets.OTHER.value = '***'", "secrets.OTHER.value"),
         ("job", "uris = ['https://***@elsewhere/a']", "uris[0]"),
+        ("job", "uris = ['https://host/b?token=***']", "uris[0]"),
         ("job", "uris = ['https://host/c?token=***']", "uris[0]"),
         (
             "job",

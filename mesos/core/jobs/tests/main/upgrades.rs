@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use mesos_job_api::view::JobState;
 use mesos_job_api::{Change, RolloutState};
 use mesos_resources::Resources;
 use mesos_task_options::features::Feature;

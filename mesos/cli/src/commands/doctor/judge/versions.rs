@@ -6,7 +6,9 @@ use crate::commands::doctor::finding::Finding;
 /// Compares each daemon with the first one, which is the leader if there is one.
 pub(super) fn judge(cluster: &Cluster) -> Vec<Finding> {
     let mut versions = cluster.daemons.iter().filter_map(|daemon| {
-        let version = daemon.observation.as_ref()?.version.as_ref().ok()?;
+        // An unsupported release has a finding of its own.
+        let version =
+            daemon.observation.as_ref().filter(|it| !it.is_unsupported_release)?.version.as_ref().ok()?;
         Some((&daemon.name, version))
     });
     let Some((reference_name, reference)) = versions.next() else { return Vec::new() };

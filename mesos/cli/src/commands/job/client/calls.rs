@@ -1,15 +1,17 @@
 //! The routes of the job API, with their types.
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use mesos_daemon::requests::encode;
 use mesos_job_api::view::{
     AgentWait, BrokenJob, Definition, DrainQuery, DrainVerdict, Endpoint, Explanation, History,
     InstanceStatus, Plan, ServerStatus, Status, Summary,
 };
 use mesos_job_api::{Change, Rollout, Volumes};
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::{Access, Client, decode};
+use crate::commands::job::file::JobFile;
 
 /// The longest list of agents that is sent in a URL.
 const QUERY_BYTES_MAX: usize = 8000;
@@ -75,12 +77,26 @@ impl Client {
     }
 
     /// Returns what applying a job file would change.
-    pub(crate) async fn plan(&self, file: &str, volumes: Volumes) -> Result<Plan> {
-        self.post(&with_volumes("plan", volumes), file).await
+    pub(in crate::commands::job) async fn plan(&self, file: &JobFile, volumes: Volumes) -> Result<Plan> {
+        self.post_file("plan", file, volumes).await
     }
 
-    pub(crate) async fn apply(&self, file: &str, volumes: Volumes) -> Result<Rollout> {
-        self.post(&with_volumes("apply", volumes), file).await
+    pub(in crate::commands::job) async fn apply(&self, file: &JobFile, volumes: Volumes) -> Result<Rollout> {
+        self.post_file("apply", file, volumes).await
+    }
+
+    async fn post_file<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        file: &JobFile,
+        volumes: Volumes,
+    ) -> Result<T> {
+        ensure!(
+            !file.spec.has_masks() || self.server_status().await?.keeps_masked_secrets,
+            "this job server would replace a secret with its mask '***'; write the secret's value, or upgrade the server"
+        );
+        let path = with_query(path, &[("change_volumes", (volumes == Volumes::MayChange).then_some("true"))]);
+        self.post(&path, &file.text).await.map_err(|error| file.origin.explain(error))
     }
 
     /// Changes an existing job. A job file goes to [`apply`](Self::apply) instead.
@@ -98,10 +114,6 @@ impl Client {
     pub(crate) async fn backup(&self) -> Result<Vec<u8>> {
         Ok(self.request(Access::Write, "backup", "").await?.into())
     }
-}
-
-fn with_volumes(path: &str, volumes: Volumes) -> String {
-    with_query(path, &[("change_volumes", (volumes == Volumes::MayChange).then_some("true"))])
 }
 
 /// Appends the parameters that have a value.

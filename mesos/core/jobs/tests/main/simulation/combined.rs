@@ -305,7 +305,7 @@ impl Operator<'_> {
             let events = harness.scheduler.explain(&job.name, None, all, now).unwrap().events;
             for event in &events {
                 let own = events.iter().filter(|it| (it.run, it.instance) == (event.run, event.instance));
-                assert!(own.count() <= mesos_job_api::view::EVENTS_MAX, "{events:?}");
+                assert!(own.count() <= mesos_jobs::EVENTS_MAX, "{events:?}");
             }
         }
         for broken in harness.scheduler.broken_jobs(all, now) {
