@@ -104,7 +104,8 @@ fn release_before_the_previous_one_must_go_through_that() {
     let old = || Mock::healthy().with("/metrics", "any", 1);
     let master = old().with_agents([old(), Mock::healthy()]).serve();
     let diagnosis = sandbox.check_cluster(&master);
-    diagnosis.assert_codes(&["error release-unsupported", "error release-unsupported"]);
+    diagnosis.assert_codes(&["error release-unsupported"]);
+    diagnosis.assert_reports("release-unsupported", "(host0): it runs release 0.1.2 or earlier");
     for command in [format!("doctor --master {master}"), format!("job list --server {master}")] {
         let finished = sandbox.shell(&format!("mesos {command} 2>&1"));
         assert_eq!(finished.stdout.matches("to release 0.1.3 first").count(), 1, "{finished:?}");

@@ -300,8 +300,10 @@ impl Operator<'_> {
             assert!(history.versions.iter().all(|version| version.time.is_some()), "{history:?}");
             let file = harness.scheduler.definition(&job.name, None, all).unwrap().file;
             let file = file.replace("{ masked = true }", "'***'");
-            let printed = Spec { keep_count: false, ..Spec::parse(&file).expect(&file) };
-            assert_eq!(printed, status_of(harness, &job.name).unwrap().spec, "{file}");
+            let printed = Spec::parse(&file).expect(&file);
+            let mut spec = status_of(harness, &job.name).unwrap().spec;
+            spec.keep_count |= file.contains("the job was scaled too low");
+            assert_eq!(printed, spec, "{file}");
             let events = harness.scheduler.explain(&job.name, None, all, now).unwrap().events;
             for event in &events {
                 let own = events.iter().filter(|it| (it.run, it.instance) == (event.run, event.instance));
