@@ -93,7 +93,8 @@ impl Client {
     ) -> Result<T> {
         ensure!(
             !file.spec.has_masks() || self.server_status().await?.keeps_masked_secrets,
-            "this job server would replace a secret with its mask '***'; write the secret's value, or upgrade the server"
+            "{}: this job server would replace a secret with its mask '***'; write the secret's value, or upgrade the server",
+            file.origin.path.display()
         );
         let path = with_query(path, &[("change_volumes", (volumes == Volumes::MayChange).then_some("true"))]);
         self.post(&path, &file.text).await.map_err(|error| file.origin.explain(error))
