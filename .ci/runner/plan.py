@@ -47,9 +47,6 @@ GATE = [
     Step("clippy-windows", ".ci/windows clippy", Kind.IDLE, FETCHED),
     Step("lint", ".ci/lint check", Kind.IDLE, (*PACKAGES, "install-linters")),
     Step("format", "cargo fmt --all --check", Kind.IDLE),
-    # These reuse the dependencies that `clippy` has checked, and wait for its lock on the directory.
-    Step("docs", f"{SEPARATE_TARGET} {RUSTDOC}", Kind.IDLE, FETCHED),
-    Step("clippy-features", f"{SEPARATE_TARGET} .ci/features", Kind.IDLE, FETCHED),
 ]
 
 
@@ -70,6 +67,8 @@ RELEASE = [
     long_check("csi-kills", "cargo test --workspace --test main storage::crashes -- --ignored --nocapture"),
     long_check("screenshots", "MESOS_TEST_SCREENSHOTS=/tmp/webui cargo test --workspace --test main webui"),
     long_check("random", ".ci/random"),
+    long_check("docs", RUSTDOC),
+    long_check("clippy-features", ".ci/features"),
     long_check("libprocess-minimal", "cargo test -p libprocess --no-default-features"),
     long_check(
         "loom",
