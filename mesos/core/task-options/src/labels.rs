@@ -9,6 +9,10 @@ pub const OPTIONS_LABEL: &str = "mesos.ext.options";
 /// remembers the framework, so that a drain can ask it whether the move has finished.
 pub const STOPS_FIRST_LABEL: &str = "mesos.ext.stops_first";
 
+/// On a task: at its `max_completion_time` it gets its grace period, like in any other kill. An executor that does not
+/// know this label kills it at once.
+pub const GRACEFUL_TIMEOUT_LABEL: &str = "mesos.ext.graceful_timeout";
+
 /// On a framework: if a task is to be killed, the master adds this label to the statuses that reconcile it or report its
 /// return. It sends such a status as soon as an operator kills the task or drains its agent.
 pub const KILL_PENDING_LABEL: &str = "mesos.ext.kill_pending";

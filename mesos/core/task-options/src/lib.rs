@@ -1,14 +1,14 @@
-//! What a task can ask of the bundled executors beyond its `TaskInfo`: init steps, sidecars, files from templates,
-//! and options of HTTP checks.
+//! A task under the bundled executors: its [`lifecycle`], and what it can ask of them beyond its `TaskInfo`.
 //!
-//! Any framework can use them. It gives the task the label [`OPTIONS_LABEL`], and puts [`TaskOptions`] as JSON into
-//! its `data`. While the task runs, the framework and the executor exchange the [`messages`] that keep its files
-//! current.
+//! The options are init steps, sidecars, files from templates, and options of HTTP checks. Any framework can use
+//! them. It gives the task the label [`OPTIONS_LABEL`], and puts [`TaskOptions`] as JSON into its `data`. While the
+//! task runs, the framework and the executor exchange the [`messages`] that keep its files current.
 
 #![forbid(unsafe_code)]
 
 pub mod features;
 pub mod labels;
+pub mod lifecycle;
 pub mod messages;
 pub mod template;
 
