@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
-use libprocess::http::{Client, HeaderMap, Method};
+use libprocess::http::{Client, ClientResponse, HeaderMap, Method};
 use mesos_api::v1::network_info::Protocol;
 use mesos_api::v1::{CheckInfo, CommandInfo, HealthCheck, check_info, health_check};
 use stout::error::chain;
@@ -13,6 +13,10 @@ use crate::CommandRunner;
 
 /// The same redirect limit as `curl`.
 const REDIRECTS_MAX: usize = 50;
+
+/// The limits on reading a body, which may be endless. The check's timeout applies as well.
+const BODY_BYTES_MAX: usize = 4 << 20;
+const BODY_WAIT_MAX: Duration = Duration::from_secs(20);
 
 /// A method of probing a task.
 #[derive(Debug, Clone, PartialEq)]
@@ -111,7 +115,7 @@ impl Probe {
         match self {
             Self::Command(command) => runner.run(command, timeout).await,
             Self::Http { url, headers } => {
-                runner.in_network(Box::pin(within(timeout, get(url.clone(), headers.clone())))).await
+                runner.in_network(Box::pin(request(url.clone(), headers.clone(), timeout))).await
             }
             Self::Tcp(address) => runner.in_network(Box::pin(within(timeout, connect(*address)))).await,
             Self::InvalidPort(port) => Outcome::Failed(format!("invalid port {port}")),
@@ -179,26 +183,54 @@ async fn connect(address: SocketAddr) -> Outcome {
     }
 }
 
-/// Returns the status code after following the redirects that stay on the task's host. Another host says nothing
-/// about the task. Like `curl -k`, accepts any certificate.
-async fn get(mut url: String, headers: HeaderMap) -> Outcome {
+/// Returns the status code, whatever becomes of the body.
+async fn request(url: String, headers: HeaderMap, timeout: Option<Duration>) -> Outcome {
+    // Like `curl -k`, accepts any certificate.
     let client = Client::builder().trust_anyone().build();
+    let mut outcome = Outcome::TimedOut;
+    let exchange = async {
+        match get(&client, url, headers).await {
+            Ok(response) => {
+                outcome = Outcome::Answered(response.status.as_u16());
+                discard_body(response).await;
+            }
+            Err(problem) => outcome = Outcome::Failed(problem),
+        }
+    };
+    with_timeout(timeout, exchange).await;
+    outcome
+}
+
+/// Returns the response after following the redirects that stay on the task's host. Another host says nothing
+/// about the task.
+async fn get(client: &Client, mut url: String, headers: HeaderMap) -> Result<ClientResponse, String> {
     for _ in 0..=REDIRECTS_MAX {
-        let response = match client.request(Method::GET, &url, headers.clone(), "").await {
-            Ok(response) => response,
-            Err(error) => return Outcome::Failed(chain(&error)),
-        };
-        let code = response.status.as_u16();
-        match (code, response.header("location")) {
+        let response = client.request(Method::GET, &url, headers.clone(), "").await;
+        let response = response.map_err(|error| chain(&error))?;
+        match (response.status.as_u16(), response.header("location")) {
             (301 | 302 | 303 | 307 | 308, Some(location)) => match redirected(&url, location) {
                 Ok(next) if is_same_host(&url, &next) => url = next,
-                Ok(_) => return Outcome::Answered(code),
-                Err(error) => return Outcome::Failed(format!("invalid redirect to '{location}': {error}")),
+                Ok(_) => return Ok(response),
+                Err(error) => return Err(format!("invalid redirect to '{location}': {error}")),
             },
-            _ => return Outcome::Answered(code),
+            _ => return Ok(response),
         }
+        discard_body(response).await;
     }
-    Outcome::Failed(format!("more than {REDIRECTS_MAX} redirects"))
+    Err(format!("more than {REDIRECTS_MAX} redirects"))
+}
+
+/// Reads a body, because a server that writes to a closed connection gets an error or SIGPIPE.
+async fn discard_body(mut response: ClientResponse) {
+    let read = async {
+        let mut bytes = 0;
+        while bytes <= BODY_BYTES_MAX
+            && let Some(Ok(chunk)) = response.chunk().await
+        {
+            bytes += chunk.len();
+        }
+    };
+    with_timeout(Some(BODY_WAIT_MAX), read).await;
 }
 
 fn is_same_host(one: &str, other: &str) -> bool {
@@ -301,6 +333,50 @@ mod tests {
         assert_eq!(run_probe(at(Some("/a")), None).await, Outcome::Answered(404));
         assert_eq!(run_probe(at(Some("/away")), None).await, Outcome::Answered(302));
         assert_eq!(run_probe(at(Some("x")), None).await, Outcome::Answered(500));
+    }
+
+    /// Starts an HTTP probe, and returns it with the server's connection, which has sent the head of a response.
+    async fn probe_with_head(headers: &str) -> (tokio::task::JoinHandle<Outcome>, TcpStream) {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let probe = http("http", LOOPBACK, listener.local_addr().unwrap().port().into(), None);
+        let probe = tokio::spawn(run_probe(probe, Some(Duration::from_secs(15))));
+        let (mut stream, _) = listener.accept().await.unwrap();
+        assert!(stream.read(&mut [0; 4096]).await.unwrap() > 0);
+        stream.write_all(format!("HTTP/1.1 200 OK\r\n{headers}\r\n").as_bytes()).await.unwrap();
+        (probe, stream)
+    }
+
+    #[tokio::test]
+    async fn http_probe_reads_the_whole_body() {
+        let (probe, mut stream) = probe_with_head("Content-Length: 3\r\n").await;
+        for _ in 0..3 {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+            assert!(!probe.is_finished());
+            stream.write_all(b"x").await.unwrap();
+        }
+        assert_eq!(probe.await.unwrap(), Outcome::Answered(200));
+    }
+
+    #[tokio::test]
+    async fn endless_or_broken_body_does_not_change_the_result() {
+        let (probe, mut stream) = probe_with_head("").await;
+        let mut written = 0;
+        while let Ok(count) = stream.write(&vec![b'x'; 1 << 16]).await {
+            written += count;
+        }
+        assert!((BODY_BYTES_MAX..20 * BODY_BYTES_MAX).contains(&written), "{written}");
+        assert_eq!(probe.await.unwrap(), Outcome::Answered(200));
+
+        let (probe, stream) = probe_with_head("Content-Length: 3\r\n").await;
+        drop(stream);
+        assert_eq!(probe.await.unwrap(), Outcome::Answered(200));
+    }
+
+    #[tokio::test]
+    async fn body_that_outlasts_the_timeout_does_not_change_the_result() {
+        let (probe, _stream) = probe_with_head("Content-Length: 3\r\n").await;
+        tokio::time::pause();
+        assert_eq!(probe.await.unwrap(), Outcome::Answered(200));
     }
 
     #[test]
