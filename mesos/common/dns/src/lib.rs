@@ -86,7 +86,7 @@ pub async fn start(node: &Node, options: Options) -> Result<(), ListenError> {
     let store = Arc::new(store::Store::open(copy.clone()).await);
     let own: Vec<_> = listeners.iter().map(|listener| listener.address).collect();
     let upstream = Arc::new(upstream::Upstream::new(resolver_file.clone(), own.clone()));
-    let metrics = Arc::new(metrics::Metrics::default());
+    let metrics = Arc::new(metrics::Metrics::new(node));
     for listener in listeners {
         let address = listener.address;
         let failed = |source| ListenError { address, source };
@@ -112,7 +112,7 @@ pub async fn start(node: &Node, options: Options) -> Result<(), ListenError> {
     }
     let scheme = node.tls().map_or("http", |_| "https");
     node.run_io(Arc::clone(&store).keep_saving());
-    let gauges = metrics.register(node);
+    let gauges = metrics.register_gauges(node);
     let follower =
         follower::Follower { store, client, credentials, scheme, agent_id, broken_mappings, metrics };
     node.run_io(async move {

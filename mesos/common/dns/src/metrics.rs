@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use libprocess::Node;
-use libprocess::metrics::PullGauge;
+use libprocess::metrics::{Counter, PullGauge};
 
+/// Only the first agent of a node publishes them.
 #[derive(Default)]
 pub(crate) struct Metrics {
-    queries: AtomicU64,
-    forwarded: AtomicU64,
-    failed: AtomicU64,
+    queries: Option<Counter>,
+    forwarded: Option<Counter>,
+    failed: Option<Counter>,
     failed_in_a_row: AtomicU64,
     stale_zones: AtomicU64,
 }
@@ -19,16 +20,22 @@ pub(crate) struct Metrics {
 pub(crate) struct StaleZone(Arc<Metrics>);
 
 impl Metrics {
-    /// Only the first agent of a node has them.
-    pub(crate) fn register(self: &Arc<Self>, node: &Node) -> Vec<PullGauge> {
+    pub(crate) fn new(node: &Node) -> Self {
+        let counter = |name: &str| node.metrics().counter(name).ok();
+        Self {
+            queries: counter("dns/queries"),
+            forwarded: counter("dns/forwarded"),
+            failed: counter("dns/forward_failures"),
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn register_gauges(self: &Arc<Self>, node: &Node) -> Vec<PullGauge> {
         let register = |name: &str, field: fn(&Self) -> &AtomicU64| {
             let metrics = Arc::clone(self);
             node.metrics().pull(name, move || field(&metrics).load(Ordering::Relaxed) as f64)
         };
         let all = [
-            register("dns/queries", |it| &it.queries),
-            register("dns/forwarded", |it| &it.forwarded),
-            register("dns/forward_failures", |it| &it.failed),
             register("dns/consecutive_forward_failures", |it| &it.failed_in_a_row),
             register("dns/stale_zones", |it| &it.stale_zones),
         ];
@@ -36,15 +43,15 @@ impl Metrics {
     }
 
     pub(crate) fn count_query(&self) {
-        self.queries.fetch_add(1, Ordering::Relaxed);
+        self.queries.iter().for_each(Counter::inc);
     }
 
     pub(crate) fn count_forwarded(&self, is_answered: bool) {
-        self.forwarded.fetch_add(1, Ordering::Relaxed);
+        self.forwarded.iter().for_each(Counter::inc);
         if is_answered {
             self.failed_in_a_row.store(0, Ordering::Relaxed);
         } else {
-            self.failed.fetch_add(1, Ordering::Relaxed);
+            self.failed.iter().for_each(Counter::inc);
             self.failed_in_a_row.fetch_add(1, Ordering::Relaxed);
         }
     }

@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 use crate::Listener;
 use crate::metrics::Metrics;
 use crate::store::Store;
-use crate::upstream::{Upstream, read_message, write_message};
+use crate::upstream::{Unanswered, Upstream, read_message, write_message};
 
 /// The number of UDP queries that wait for an upstream server, and of TCP connections. Others are refused.
 const FORWARDED_MAX: usize = 512;
@@ -184,8 +184,13 @@ impl Resolver {
 
     async fn forward(&self, query: &[u8], transport: Transport) -> Option<Vec<u8>> {
         let response = self.upstream.forward(query, transport).await;
-        self.metrics.count_forwarded(response.as_deref().is_some_and(|it| !dns::is_failure(it)));
-        response.or_else(|| dns::failure(query))
+        self.metrics.count_forwarded(response.as_deref().is_ok_and(|it| !dns::is_failure(it)));
+        match (response, transport) {
+            (Ok(response), _) => Some(response),
+            // The client repeats its query at about this time, and would take a failure for the response to that.
+            (Err(Unanswered::Silence), Transport::Udp) => None,
+            (Err(_), _) => dns::failure(query),
+        }
     }
 
     async fn serve_connection(self: Arc<Self>, mut stream: TcpStream, client: IpAddr) -> io::Result<()> {
@@ -234,9 +239,27 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn lost_datagram_gets_no_response_and_an_unreachable_server_a_failure() {
+        let name_server = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let address = name_server.local_addr().unwrap();
+        let resolver = async |timeout| Resolver {
+            listener: Listener { address, is_container: Arc::new(|_| false) },
+            store: Store::open(PathBuf::new()).await.into(),
+            upstream: Upstream::of_server(address, timeout).into(),
+            metrics: Arc::default(),
+            rotations: std::array::from_fn(|_| AtomicUsize::new(0)),
+        };
+        assert_eq!(resolver(Duration::from_millis(10)).await.forward(QUERY, Transport::Udp).await, None);
+        // A socket with a peer refuses the datagrams of others, and keeps its port.
+        name_server.connect(address).await.unwrap();
+        let response = resolver(Duration::from_secs(30)).await.forward(QUERY, Transport::Udp).await;
+        assert!(dns::is_failure(&response.unwrap()));
+    }
+
+    #[tokio::test]
     async fn stopping_server_answers_forwarded_queries_and_leaves_new_ones_to_its_successor() {
         let name_server = UdpSocket::bind("127.0.0.1:0").await.unwrap();
-        let upstream = Upstream::of_server(name_server.local_addr().unwrap());
+        let upstream = Upstream::of_server(name_server.local_addr().unwrap(), Duration::from_hours(1));
         let sockets = Sockets::bind("127.0.0.1:0".parse().unwrap()).unwrap();
         let tcp_address = sockets.connections.local_addr().unwrap().as_socket().unwrap();
         let address = sockets.datagrams.local_addr().unwrap().as_socket().unwrap();

@@ -37,6 +37,15 @@ struct Settings {
     timeout: Duration,
 }
 
+/// Why a query has no response.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Unanswered {
+    /// A server has timed out, perhaps because one datagram was lost.
+    Silence,
+    /// No server can be reached.
+    Unreachable,
+}
+
 impl Upstream {
     pub(crate) fn new(file: PathBuf, own: Vec<SocketAddr>) -> Self {
         Self { file, own, settings: Mutex::default(), silent_since: parking_lot::Mutex::default() }
@@ -44,14 +53,14 @@ impl Upstream {
 
     /// Uses a server on any port, which `resolv.conf` cannot name.
     #[cfg(all(test, target_os = "linux"))]
-    pub(crate) fn of_server(server: SocketAddr) -> Self {
-        let timeout = Duration::from_hours(1);
-        let settings = (Instant::now() + timeout, Settings { servers: vec![server], timeout });
+    pub(crate) fn of_server(server: SocketAddr, timeout: Duration) -> Self {
+        let settings =
+            (Instant::now() + Duration::from_hours(1), Settings { servers: vec![server], timeout });
         Self { settings: Mutex::new(Some(settings)), ..Self::new(PathBuf::new(), Vec::new()) }
     }
 
     /// Returns the first response that is no failure, or else the last one.
-    pub(crate) async fn forward(&self, query: &[u8], transport: Transport) -> Option<Vec<u8>> {
+    pub(crate) async fn forward(&self, query: &[u8], transport: Transport) -> Result<Vec<u8>, Unanswered> {
         self.ask_in_turn(self.settings().await, query, transport).await
     }
 
@@ -60,19 +69,22 @@ impl Upstream {
         mut settings: Settings,
         query: &[u8],
         transport: Transport,
-    ) -> Option<Vec<u8>> {
+    ) -> Result<Vec<u8>, Unanswered> {
         {
             let mut silent_since = self.silent_since.lock();
             silent_since.retain(|_, since| since.elapsed() < SILENCE_MEMORY);
             settings.servers.sort_by_key(|server| silent_since.contains_key(server));
         }
-        let mut last = None;
+        let mut last = Err(Unanswered::Unreachable);
         for server in settings.servers {
             match timeout(settings.timeout, exchange(query, server, transport)).await {
-                Ok(Ok(response)) if !dns::is_failure(&response) => return Some(response),
-                Ok(Ok(failure)) => last = Some(failure),
+                Ok(Ok(response)) if !dns::is_failure(&response) => return Ok(response),
+                Ok(Ok(failure)) => last = Ok(failure),
                 Ok(Err(_)) => {}
-                Err(_) => _ = self.silent_since.lock().insert(server, Instant::now()),
+                Err(_) => {
+                    self.silent_since.lock().insert(server, Instant::now());
+                    last = last.or(Err(Unanswered::Silence));
+                }
             }
         }
         last
