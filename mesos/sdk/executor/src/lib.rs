@@ -22,6 +22,7 @@ mod nested;
 mod options;
 mod os;
 mod stderr;
+mod supervisor;
 mod task_options;
 mod tasks;
 #[cfg(test)]

@@ -1,10 +1,8 @@
 //! The parts of a task's options that both bundled executors apply.
 
 use libprocess::http::header::{HeaderName, HeaderValue};
-use mesos_api::v1::{TaskInfo, TaskStatus};
+use mesos_api::v1::TaskInfo;
 use mesos_checks::{Checks, CommandRunner, HttpRequest};
-use mesos_os::ExitStatus;
-use mesos_task_options::labels::{self, EXIT_CODE_LABEL, OPTIONS_LABEL};
 use mesos_task_options::{HttpOptions, InvalidOptions, TaskOptions};
 
 /// Why a task's options cannot be applied.
@@ -53,12 +51,4 @@ fn request(options: &HttpOptions) -> Result<HttpRequest, OptionsError> {
         request.headers.insert(name, value);
     }
     Ok(request)
-}
-
-/// Adds the exit code to the terminal status of a task that has options.
-pub(crate) fn add_exit_code(task: &TaskInfo, wait_status: Option<i32>, status: &mut TaskStatus) {
-    if let Some(wait_status) = wait_status.filter(|_| labels::has(task.labels.as_ref(), OPTIONS_LABEL)) {
-        let code = ExitStatus::from_wait_status(wait_status).shell_code();
-        labels::add(&mut status.labels, EXIT_CODE_LABEL, &code.to_string());
-    }
 }

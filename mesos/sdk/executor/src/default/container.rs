@@ -1,4 +1,4 @@
-//! A task's nested container: its configuration, its sandbox link and its terminal status.
+//! A task's nested container: its configuration, its sandbox link and its exit.
 
 use std::io;
 use std::path::Path;
@@ -7,10 +7,8 @@ use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::volume::{Source, source};
-use mesos_api::v1::{
-    CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, TaskState, TaskStatus, Volume,
-    container_info,
-};
+use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, Volume, container_info};
+use mesos_task_options::lifecycle::{Exit, Verdict};
 use stout::path::Style;
 
 use crate::nested::Termination;
@@ -89,82 +87,52 @@ pub(super) fn link(sandbox: &Path, task: &TaskInfo, container_id: &ContainerId) 
     mesos_os::create_alias(&sandbox.join("containers").join(&container_id.value), &link)
 }
 
-/// Fills in `status` from the container's termination. A state reported by the agent takes precedence,
-/// because the agent knows about resource limitations.
-pub(super) fn set_terminal_status(status: &mut TaskStatus, ended: Option<&Termination>, killed: bool) {
-    let state = |fallback| if killed { TaskState::TaskKilled } else { fallback };
-    let Some(ended) = ended else {
-        status.state = state(TaskState::TaskFailed) as i32;
-        status.message = Some("The agent has no exit status for the task's container".to_owned());
-        return;
+/// Describes the end of a container, from what the agent knows about it.
+pub(super) fn exit(ended: Option<Termination>) -> Exit {
+    let unknown = |message: &str| Exit { message: message.to_owned(), ..Exit::default() };
+    let Some(Termination { exit_status, state, reason, message, limitation }) = ended else {
+        return unknown("The agent has no exit status for the task's container");
     };
-    match ended.exit_status {
-        Some(exit_status) => {
-            let fallback = if exit_status == 0 { TaskState::TaskFinished } else { TaskState::TaskFailed };
-            status.state = state(fallback) as i32;
-            status.message = Some(format!("Command {}", tasks::describe(exit_status)));
-            if status.state() == TaskState::TaskFailed {
-                status.reason = Some(Reason::CommandExecutorFailed as i32);
-            }
+    let mut exit = match exit_status {
+        Some(status) => {
+            Exit { failure_reason: Some(Reason::CommandExecutorFailed), ..tasks::exit("Command", status) }
         }
-        None => {
-            status.state = state(TaskState::TaskFailed) as i32;
-            status.message = Some("Command terminated with unknown status".to_owned());
-        }
+        None => unknown("Command terminated with unknown status"),
+    };
+    if let Some(cause) = message {
+        exit.message = format!("{}: {cause}", exit.message);
     }
-    if let Some(terminal) = ended.state {
-        status.state = terminal;
-    }
-    status.reason = ended.reason.or(status.reason);
-    status.limitation.clone_from(&ended.limitation);
-    if let (Some(message), Some(cause)) = (&mut status.message, &ended.message) {
-        message.push_str(": ");
-        message.push_str(cause);
-    }
+    Exit { verdict: Verdict { state, reason, limitation }, ..exit }
 }
 
 #[cfg(test)]
 mod tests {
     use mesos_api::v1::resource::DiskInfo;
     use mesos_api::v1::volume::Mode;
-    use mesos_api::v1::{Resource, TaskResourceLimitation};
+    use mesos_api::v1::{Resource, TaskResourceLimitation, TaskState};
 
     use super::*;
 
     #[test]
-    fn terminal_status_comes_from_exit_status_or_agent_state() {
-        let terminal = |ended: Option<Termination>, killed| {
-            let mut status = TaskStatus::default();
-            set_terminal_status(&mut status, ended.as_ref(), killed);
-            (status.state(), status.reason, status.message.unwrap())
-        };
-        let exited =
-            |exit_status| Some(Termination { exit_status: Some(exit_status), ..Termination::default() });
-        assert_eq!(
-            terminal(exited(0), false),
-            (TaskState::TaskFinished, None, "Command exited with status 0".into())
-        );
-        let failed = Some(Reason::CommandExecutorFailed as i32);
-        assert_eq!(
-            terminal(exited(256), false),
-            (TaskState::TaskFailed, failed, "Command exited with status 1".into())
-        );
-        assert_eq!(terminal(exited(0), true).0, TaskState::TaskKilled);
-        assert_eq!(terminal(exited(15), true).1, None);
-        assert_eq!(terminal(None, false).0, TaskState::TaskFailed);
-        assert_eq!(terminal(Some(Termination::default()), false).2, "Command terminated with unknown status");
-        let memory = Reason::ContainerLimitationMemory as i32;
-        let limited = Termination {
+    fn exit_has_the_exit_status_and_the_verdict_of_the_agent() {
+        let exited = |status| exit(Some(Termination { exit_status: Some(status), ..Termination::default() }));
+        assert!(exited(0).is_success);
+        let Exit { is_success, code, failure_reason, .. } = exited(256);
+        assert_eq!((is_success, code, failure_reason), (false, Some(1), Some(Reason::CommandExecutorFailed)));
+        assert!(!exit(None).is_success);
+        assert_eq!(exit(Some(Termination::default())).message, "Command terminated with unknown status");
+        let state = Some(TaskState::TaskFailed as i32);
+        let reason = Some(Reason::ContainerLimitationMemory as i32);
+        let limitation = Some(TaskResourceLimitation::default());
+        let limited = exit(Some(Termination {
             exit_status: Some(9),
-            state: Some(TaskState::TaskFailed as i32),
-            reason: Some(memory),
+            state,
+            reason,
             message: Some("too much".into()),
-            limitation: Some(TaskResourceLimitation::default()),
-        };
-        assert_eq!(
-            terminal(Some(limited), true),
-            (TaskState::TaskFailed, Some(memory), "Command terminated with signal Killed: too much".into())
-        );
+            limitation: limitation.clone(),
+        }));
+        assert_eq!(limited.message, "Command terminated with signal Killed: too much");
+        assert_eq!(limited.verdict, Verdict { state, reason, limitation });
     }
 
     #[test]

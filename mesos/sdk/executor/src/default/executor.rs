@@ -2,76 +2,53 @@
 
 mod files;
 mod order;
-mod sidecars;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::time::Duration;
 
 use futures::future::join_all;
 use mesos_api::v1::agent::call::LaunchContainer;
 use mesos_api::v1::executor::event;
 use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{
-    CheckStatusInfo, ContainerId, ContainerStatus, ExecutorId, KillPolicy, TaskGroupInfo, TaskId, TaskInfo,
-    TaskState, TaskStatus,
-};
-use mesos_checks::{Checked, Checks, Health};
+use mesos_api::v1::{ContainerId, KillPolicy, TaskGroupInfo, TaskId, TaskInfo, TaskState, TaskStatus};
 use mesos_os::Signal;
 use mesos_task_options::TaskOptions;
+use mesos_task_options::lifecycle::{self, Exit, Input};
 use order::Order;
-use sidecars::Restarts;
 use uuid::Uuid;
 
 use super::container;
 use crate::check_commands::Nested;
-use crate::nested::{Containers, Termination};
+use crate::nested::Containers;
 use crate::stderr::log_line;
-use crate::task_options::{self, OptionsError, Requests};
+use crate::supervisor::{self, Supervised, Supervisor};
+use crate::task_options::{OptionsError, Requests};
 use crate::{Driver, Executor, Options, tasks};
 
 /// An executor that runs task groups as nested containers.
 pub struct DefaultExecutor {
-    executor_id: ExecutorId,
+    supervisor: Supervisor<Process>,
     sandbox: PathBuf,
     ip: String,
     containers: Containers,
     /// The executor's container ID, once the agent has sent it.
     container_id: Option<ContainerId>,
-    wants_killing: bool,
-    tasks: BTreeMap<TaskId, Task>,
     groups_launched: u64,
     /// The group that has a main task, if any.
     order: Option<Order>,
-    /// The UUIDs of unacknowledged updates.
-    unacknowledged: BTreeSet<Vec<u8>>,
-    connected: bool,
-    shutting_down: bool,
 }
 
-struct Task {
-    info: TaskInfo,
+type Task = supervisor::Task<Process>;
+
+pub(crate) struct Process {
     container_id: ContainerId,
+    /// The container before the latest restart, which is kept for its output.
+    previous: Option<ContainerId>,
     group: u64,
-    stage: Stage,
     requests: Requests,
-    /// The grace period of the kill in progress, if any.
-    kill: Option<Duration>,
-    /// Whether the task was killed because of its `max_completion_time`.
-    timed_out: bool,
-    checks: Option<Checks>,
-    healthy: Option<bool>,
-    check_status: Option<CheckStatusInfo>,
-    /// Set for a sidecar that starts again when it exits.
-    restarts: Option<Restarts>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Stage {
-    /// It waits for its group's files or init steps, or for its restart.
-    Waiting,
-    Launching,
-    Launched,
+fn new_container_id(parent: Option<Box<ContainerId>>) -> ContainerId {
+    ContainerId { value: Uuid::new_v4().to_string(), parent }
 }
 
 impl DefaultExecutor {
@@ -81,50 +58,14 @@ impl DefaultExecutor {
         let host = host.split('/').next().unwrap_or_default();
         let ip = host.rsplit_once(':').map_or(host, |(ip, _)| ip).trim_matches(['[', ']']);
         Self {
-            executor_id: options.executor_id.clone(),
+            supervisor: Supervisor::new(options),
             sandbox: options.sandbox.clone(),
             ip: std::env::var("MESOS_CONTAINER_IP").unwrap_or_else(|_| ip.to_owned()),
             containers: Containers::new(options),
             container_id: None,
-            wants_killing: false,
-            tasks: BTreeMap::new(),
             groups_launched: 0,
             order: None,
-            unacknowledged: BTreeSet::new(),
-            connected: false,
-            shutting_down: false,
         }
-    }
-
-    fn checks(&self) -> impl Iterator<Item = &Checks> {
-        self.tasks.values().filter_map(|task| task.checks.as_ref())
-    }
-
-    /// Returns a status with the fields common to all states.
-    fn status(&self, task: &Task) -> TaskStatus {
-        let mut status = tasks::status(&self.executor_id, &task.info.task_id, TaskState::TaskRunning);
-        status.healthy = task.healthy;
-        status.check_status = task.check_status;
-        status.message = task.restarts.as_ref().and_then(Restarts::problem);
-        let container_id = Some(task.container_id.clone());
-        status.container_status = Some(ContainerStatus { container_id, ..ContainerStatus::default() });
-        status
-    }
-
-    fn send(&mut self, driver: &Driver<Self>, status: TaskStatus) {
-        self.unacknowledged.insert(driver.update(status));
-    }
-
-    /// Sends an update with the fields common to all states, as modified by `change`.
-    fn update(&mut self, driver: &Driver<Self>, task_id: &TaskId, change: impl FnOnce(&mut TaskStatus)) {
-        let Some(task) = self.tasks.get(task_id) else { return };
-        let mut status = self.status(task);
-        change(&mut status);
-        self.send(driver, status);
-    }
-
-    fn update_state(&mut self, driver: &Driver<Self>, task_id: &TaskId, state: TaskState) {
-        self.update(driver, task_id, |status| status.state = state as i32);
     }
 
     /// Registers the tasks of a group and returns their IDs.
@@ -132,29 +73,20 @@ impl DefaultExecutor {
         self.groups_launched += 1;
         let mut admitted = Vec::new();
         for info in group.tasks {
-            let task_id = info.task_id.clone();
-            if self.tasks.contains_key(&task_id) {
-                log_line(&format!("Ignoring duplicate task {task_id}"));
+            if self.supervisor.tasks.contains_key(&info.task_id) {
+                log_line(&format!("Ignoring duplicate task {}", info.task_id));
                 continue;
             }
-            let container_id =
-                ContainerId { value: Uuid::new_v4().to_string(), parent: Some(Box::new(parent.clone())) };
-            let task = Task {
-                info,
-                container_id,
+            admitted.push(info.task_id.clone());
+            let process = Process {
+                container_id: new_container_id(Some(Box::new(parent.clone()))),
+                previous: None,
                 group: self.groups_launched,
-                stage: Stage::Waiting,
                 requests: Requests::default(),
-                kill: None,
-                timed_out: false,
-                checks: None,
-                healthy: None,
-                check_status: None,
-                restarts: None,
             };
-            self.tasks.insert(task_id.clone(), task);
-            self.update_state(driver, &task_id, TaskState::TaskStarting);
-            admitted.push(task_id);
+            let mut task = self.supervisor.new_task(info, tasks::KILL_GRACE_PERIOD, process);
+            task.life.set_container(task.process.container_id.clone());
+            self.supervisor.admit(driver, task);
         }
         admitted
     }
@@ -163,9 +95,9 @@ impl DefaultExecutor {
     fn start_group(&mut self, driver: &Driver<Self>, task_ids: &[TaskId]) -> Result<(), OptionsError> {
         let mut main = None;
         for task_id in task_ids {
-            let Some(task) = self.tasks.get_mut(task_id) else { continue };
+            let Some(task) = self.supervisor.tasks.get_mut(task_id) else { continue };
             let options = TaskOptions::of(&task.info)?.unwrap_or_default();
-            task.requests = Requests::of(&options)?;
+            task.process.requests = Requests::of(&options)?;
             if let Some(group) = options.group {
                 if main.is_some() || self.order.is_some() {
                     return Err(OptionsError::MisplacedGroup);
@@ -183,11 +115,11 @@ impl DefaultExecutor {
     fn launch_containers(&mut self, driver: &Driver<Self>, task_ids: &[TaskId]) {
         let mut launches = Vec::new();
         for task_id in task_ids.iter().cloned() {
-            let Some(task) = self.tasks.get_mut(&task_id) else { continue };
-            task.stage = Stage::Launching;
+            self.step(driver, &task_id, Input::Starting);
+            let Some(task) = self.supervisor.tasks.get(&task_id) else { continue };
             let containers = self.containers.clone();
             let launch = LaunchContainer {
-                container_id: task.container_id.clone(),
+                container_id: task.process.container_id.clone(),
                 command: container::command(&task.info, &self.ip),
                 container: container::container(&task.info),
                 resources: container::resources(&task.info),
@@ -198,259 +130,144 @@ impl DefaultExecutor {
         driver.run(join_all(launches), |executor, driver, results| executor.launched(driver, results));
     }
 
-    /// Fails a task that has no container.
-    fn fail(&mut self, driver: &Driver<Self>, task_id: &TaskId, problem: String) {
-        self.send_terminal_update(driver, task_id, |status, _| {
-            status.set_state(TaskState::TaskFailed);
-            status.message = Some(problem);
-        });
-    }
-
     /// Handles the launch results of all containers in a group.
     fn launched(&mut self, driver: &Driver<Self>, results: Vec<(TaskId, Result<(), String>)>) {
         let mut failed = Vec::new();
         for (task_id, result) in results {
             match result {
-                Ok(()) => self.task_launched(driver, &task_id),
-                Err(problem) => failed.push((task_id, problem)),
+                Ok(()) => self.follow(driver, &task_id),
+                Err(message) => failed.push((task_id, message)),
             }
         }
-        for (task_id, problem) in failed {
-            log_line(&format!("Failed to launch the container of task {task_id}: {problem}"));
-            if self.has_restarted(&task_id) && self.schedule_restart(driver, &task_id, &problem) {
-                continue;
-            }
-            self.send_terminal_update(driver, &task_id, |status, killed| {
-                let state = if killed { TaskState::TaskKilled } else { TaskState::TaskFailed };
-                status.state = state as i32;
-                status.reason = Some(Reason::ContainerLaunchFailed as i32);
-                status.message = Some(problem);
-            });
+        let failure_reason = Some(Reason::ContainerLaunchFailed);
+        for (task_id, message) in failed {
+            log_line(&format!("Failed to launch the container of task {task_id}: {message}"));
+            self.step(driver, &task_id, Input::Exited(Exit { message, failure_reason, ..Exit::default() }));
         }
     }
 
-    fn task_launched(&mut self, driver: &Driver<Self>, task_id: &TaskId) {
-        let Some(task) = self.tasks.get_mut(task_id) else { return };
-        task.stage = Stage::Launched;
-        let waited = task.container_id.clone();
-        if let Err(error) = container::link(&self.sandbox, &task.info, &waited) {
+    fn follow(&mut self, driver: &Driver<Self>, task_id: &TaskId) {
+        let Some(task) = self.supervisor.tasks.get(task_id) else { return };
+        let container_id = task.process.container_id.clone();
+        if let Err(error) = container::link(&self.sandbox, &task.info, &container_id) {
             log_line(&format!("Failed to link the sandbox of task {task_id}: {error}"));
         }
-        let containers = self.containers.clone();
-        let id = task_id.clone();
-        driver.run(async move { containers.wait(waited).await }, move |executor, driver, ended| {
-            executor.ended(driver, &id, ended);
-        });
-        if let Some(grace) = task.kill {
-            // The kill arrived during the launch, possibly before the agent knew the container, so send it
-            // again.
-            self.send_kill(driver, task_id, grace);
-            return;
-        }
-        if let Some(time) = tasks::max_completion_time(&task.info) {
-            let (id, group) = (task_id.clone(), task.group);
-            driver.after(time, move |executor, driver| executor.time_out(driver, &id, group));
-        }
         let command = task.info.command.clone().unwrap_or_default();
-        let runner = Nested::new(self.containers.clone(), task.container_id.clone(), command);
-        let checks = task.requests.checks(&task.info, runner);
-        task.check_status = checks.first_check_status();
-        if !self.connected {
-            checks.pause();
-        }
-        let (reporter, id) = (driver.clone(), task_id.clone());
-        let report = move |checked| {
-            let id = id.clone();
-            reporter.tell(move |executor, driver| executor.checked(driver, &id, checked));
-        };
-        driver.run(checks.watch(report), |_, _, ()| ());
-        task.checks = Some(checks);
-        self.update_state(driver, task_id, TaskState::TaskRunning);
-        self.watch_restarted_sidecar(driver, task_id);
+        let runner = Nested::new(self.containers.clone(), container_id.clone(), command);
+        let checks = task.process.requests.checks(&task.info, runner);
+        self.started(driver, task_id, checks, None);
         self.allow_signals_after_start(driver, task_id);
-    }
-
-    /// The group identifies the task, because a later group may reuse its ID.
-    fn time_out(&mut self, driver: &Driver<Self>, task_id: &TaskId, group: u64) {
-        if let Some(task) = self.tasks.get_mut(task_id).filter(|it| it.group == group && it.kill.is_none()) {
-            task.timed_out = true;
-            task.kill = Some(Duration::ZERO);
-            self.signal(driver, task_id, Signal::SIGKILL);
-        }
-    }
-
-    fn checked(&mut self, driver: &Driver<Self>, task_id: &TaskId, checked: Checked) {
-        let Some(task) = self.tasks.get_mut(task_id).filter(|task| task.kill.is_none()) else { return };
-        match checked {
-            Checked::Check(check_status) => {
-                task.check_status = Some(check_status);
-                self.update(driver, task_id, |status| {
-                    status.reason = Some(Reason::TaskCheckStatusUpdated as i32);
-                });
-            }
-            Checked::Health(Health { healthy, kill, message }) => {
-                task.healthy = Some(healthy);
-                self.update(driver, task_id, |status| {
-                    status.reason = Some(Reason::TaskHealthCheckStatusUpdated as i32);
-                    status.message = message;
-                });
-                if healthy {
-                    self.allow_signals(driver, task_id);
-                }
-                if kill {
-                    log_line(&format!("Killing task {task_id} because it is unhealthy"));
-                    self.kill_task(driver, task_id, None);
-                }
-            }
-        }
-    }
-
-    fn ended(&mut self, driver: &Driver<Self>, task_id: &TaskId, ended: Result<Option<Termination>, String>) {
-        let Some(info) = self.tasks.get(task_id).map(|task| task.info.clone()) else { return };
-        if let Ok(ended) = &ended {
-            let mut status = TaskStatus::default();
-            container::set_terminal_status(&mut status, ended.as_ref(), false);
-            if self.schedule_restart(driver, task_id, status.message()) {
-                return;
-            }
-        }
-        self.send_terminal_update(driver, task_id, |status, killed| match ended {
-            Ok(ended) => {
-                container::set_terminal_status(status, ended.as_ref(), killed);
-                task_options::add_exit_code(&info, ended.and_then(|ended| ended.exit_status), status);
-            }
-            Err(problem) => {
-                status.state = TaskState::TaskFailed as i32;
-                status.message = Some(format!("Failed to wait for the task's container: {problem}"));
-            }
+        let (containers, task_id) = (self.containers.clone(), task_id.clone());
+        driver.run(async move { containers.wait(container_id).await }, move |executor, driver, ended| {
+            let input = match ended {
+                Ok(ended) => Input::Exited(container::exit(ended)),
+                Err(problem) => Input::Abandon(format!("Failed to wait for the task's container: {problem}")),
+            };
+            executor.step(driver, &task_id, input);
         });
     }
 
-    /// Sends a task's terminal update. The closure fills in the status, given whether the task was killed.
-    fn send_terminal_update(
-        &mut self,
-        driver: &Driver<Self>,
-        task_id: &TaskId,
-        fill_status: impl FnOnce(&mut TaskStatus, bool),
-    ) {
-        let Some(task) = self.tasks.remove(task_id) else { return };
-        if let Some(checks) = &task.checks {
-            checks.stop();
-        }
-        let mut status = self.status(&task);
-        fill_status(&mut status, task.kill.is_some());
-        if task.timed_out {
-            tasks::set_timed_out(&mut status);
-        }
-        let state = status.state();
-        log_line(&format!("Task {task_id}: {state:?}, {}", status.message()));
-        if self.is_ordered(task.group) {
-            self.ordered_task_ended(driver, &task, status);
-        } else {
-            self.send(driver, status);
-            if state != TaskState::TaskFinished {
-                self.kill_group(driver, task.group, task_id);
-            }
-        }
-        self.stop_if_done(driver);
+    /// Returns a task of a group that is not being killed.
+    fn next_to_kill(&self, group: u64) -> Option<TaskId> {
+        let mut tasks = self.supervisor.tasks.iter();
+        tasks
+            .find(|(_, task)| task.process.group == group && !task.life.is_killed())
+            .map(|(id, _)| id.clone())
     }
 
     /// Kills the remaining tasks in a task's group.
     fn kill_group(&mut self, driver: &Driver<Self>, group: u64, task_id: &TaskId) {
-        let others = self.tasks.iter().filter(|(_, other)| other.group == group && other.kill.is_none());
-        for other in others.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
+        while let Some(other) = self.next_to_kill(group) {
             log_line(&format!("Killing task {other} because it is in the same group as {task_id}"));
-            self.kill_task(driver, &other, None);
+            self.step(driver, &other, Input::Kill(None));
         }
     }
 
-    /// Sends SIGTERM now and SIGKILL after the grace period. A repeated kill is ignored.
-    fn kill_task(&mut self, driver: &Driver<Self>, task_id: &TaskId, policy: Option<&KillPolicy>) {
-        let Some(task) = self.tasks.get_mut(task_id).filter(|task| task.kill.is_none()) else { return };
-        let grace = tasks::grace_period(policy, task.info.kill_policy.as_ref());
-        task.kill = Some(grace);
-        let (stage, group) = (task.stage, task.group);
-        if stage == Stage::Waiting {
-            return self.send_terminal_update(driver, task_id, |status, _| {
-                status.set_state(TaskState::TaskKilled);
-                status.message = Some("The task was killed before it started".to_owned());
-            });
-        }
-        if let Some(checks) = &task.checks {
-            checks.stop();
-        }
-        if self.wants_killing {
-            self.update_state(driver, task_id, TaskState::TaskKilling);
-        }
-        // A signal also cancels a container launch, which may be waiting for an image.
-        self.send_kill(driver, task_id, grace);
-        if stage == Stage::Launching {
-            // The task's termination cannot be reported until all launches in its group have finished.
-            self.kill_group(driver, group, task_id);
-        }
-    }
-
-    fn send_kill(&mut self, driver: &Driver<Self>, task_id: &TaskId, grace: Duration) {
-        self.signal(driver, task_id, Signal::SIGTERM);
-        let task_id = task_id.clone();
-        driver.after(grace, move |executor, driver| executor.signal(driver, &task_id, Signal::SIGKILL));
-    }
-
-    fn signal(&mut self, driver: &Driver<Self>, task_id: &TaskId, signal: Signal) {
-        let Some(task) = self.tasks.get(task_id) else { return };
-        let (containers, container_id) = (self.containers.clone(), task.container_id.clone());
+    /// Signals a task's container, and calls `lost` if another attempt may succeed where this one has failed.
+    fn send_signal(
+        &self,
+        driver: &Driver<Self>,
+        task_id: &TaskId,
+        signal: Signal,
+        lost: impl FnOnce(&mut Self, &Driver<Self>, &TaskId) + Send + 'static,
+    ) {
+        let Some(task) = self.supervisor.tasks.get(task_id) else { return };
+        let (containers, container_id) = (self.containers.clone(), task.process.container_id.clone());
         let task_id = task_id.clone();
         let kill = async move { containers.kill(container_id, signal.number()).await };
-        driver.run(kill, move |_, driver, result| {
+        driver.run(kill, move |executor, driver, result| {
             let Err(error) = result else { return };
-            log_line(&format!("Failed to send {signal} to task {task_id}: {error}"));
+            // The log must not grow for as long as the agent is away.
+            if executor.supervisor.connected {
+                log_line(&format!("Failed to send {signal} to task {task_id}: {error}"));
+            }
             if error.is_transient() {
-                let again = Duration::from_secs(1);
-                driver.after(again, move |executor, driver| executor.signal(driver, &task_id, signal));
-            }
-        });
-    }
-
-    fn stop_if_done(&self, driver: &Driver<Self>) {
-        if !self.tasks.is_empty() {
-            return;
-        }
-        if self.unacknowledged.is_empty() {
-            driver.stop();
-            return;
-        }
-        let wait_max = match self.shutting_down {
-            true => tasks::LAST_ACKNOWLEDGEMENT_WAIT_MAX,
-            false => tasks::ACKNOWLEDGEMENT_WAIT_MAX,
-        };
-        driver.after(wait_max, |executor, driver| {
-            // Another group may have been launched in the meantime.
-            if !executor.tasks.is_empty() {
-                return;
-            }
-            // While disconnected, the terminal updates are undelivered, so keep waiting. The driver shuts
-            // down if that takes too long.
-            if executor.connected || executor.shutting_down {
-                driver.stop();
-            } else {
-                executor.stop_if_done(driver);
+                lost(executor, driver, &task_id);
             }
         });
     }
 }
 
+impl Supervised for DefaultExecutor {
+    type Process = Process;
+
+    fn supervisor(&mut self) -> &mut Supervisor<Process> {
+        &mut self.supervisor
+    }
+
+    /// A signal also cancels the launch of a container, which may be waiting for an image.
+    fn signal(&mut self, driver: &Driver<Self>, task_id: &TaskId, signal: lifecycle::Signal) {
+        let number = match signal {
+            lifecycle::Signal::Stop => Signal::SIGTERM,
+            lifecycle::Signal::Kill => Signal::SIGKILL,
+        };
+        self.send_signal(driver, task_id, number, move |executor, driver, task_id| {
+            executor.step(driver, task_id, Input::SignalLost(signal));
+        });
+        if let Some(task) = self.supervisor.tasks.get(task_id).filter(|task| task.life.is_starting()) {
+            // The task's termination cannot be reported until all launches in its group have finished.
+            self.kill_group(driver, task.process.group, task_id);
+        }
+    }
+
+    fn ended(&mut self, driver: &Driver<Self>, task: &Task, status: TaskStatus) {
+        let (task_id, state) = (&task.info.task_id, status.state());
+        log_line(&format!("Task {task_id}: {state:?}, {}", status.message()));
+        if self.is_ordered(task.process.group) {
+            return self.ordered_task_ended(driver, task, status);
+        }
+        self.supervisor.send_terminal(driver, status);
+        if state != TaskState::TaskFinished {
+            self.kill_group(driver, task.process.group, task_id);
+        }
+    }
+
+    fn restart(&mut self, driver: &Driver<Self>, task_id: &TaskId) {
+        let Some(task) = self.supervisor.tasks.get_mut(task_id) else { return };
+        let next = new_container_id(task.process.container_id.parent.clone());
+        task.life.set_container(next.clone());
+        let ended = std::mem::replace(&mut task.process.container_id, next);
+        if let Some(oldest) = task.process.previous.replace(ended) {
+            let containers = self.containers.clone();
+            // If this fails, the container is removed with the executor's.
+            driver.run(async move { containers.remove(oldest).await }, |_, _, _| ());
+        }
+        self.launch_containers(driver, std::slice::from_ref(task_id));
+    }
+
+    fn became_healthy(&mut self, driver: &Driver<Self>, task_id: &TaskId) {
+        self.allow_signals(driver, task_id);
+    }
+}
+
 impl Executor for DefaultExecutor {
     fn subscribed(&mut self, _driver: &Driver<Self>, subscribed: &event::Subscribed) {
-        self.wants_killing = tasks::wants_killing(&subscribed.framework_info);
         self.container_id.clone_from(&subscribed.container_id);
-        self.connected = true;
-        self.checks().for_each(Checks::resume);
+        self.supervisor.subscribed(subscribed);
     }
 
     fn disconnected(&mut self, _driver: &Driver<Self>) {
-        self.connected = false;
-        // Check commands run in nested containers, which require the agent.
-        self.checks().for_each(Checks::pause);
+        self.supervisor.disconnected();
     }
 
     fn launch(&mut self, driver: &Driver<Self>, _task: TaskInfo) {
@@ -459,7 +276,7 @@ impl Executor for DefaultExecutor {
     }
 
     fn launch_group(&mut self, driver: &Driver<Self>, group: TaskGroupInfo) {
-        let Some(parent) = self.container_id.clone().filter(|_| !self.shutting_down) else {
+        let Some(parent) = self.container_id.clone().filter(|_| !self.supervisor.shutting_down) else {
             log_line("Ignoring task group: no parent container is available");
             return;
         };
@@ -467,7 +284,7 @@ impl Executor for DefaultExecutor {
         if let Err(error) = self.start_group(driver, &admitted)
             && let Some(first) = admitted.first()
         {
-            self.fail(driver, first, error.to_string());
+            self.step(driver, first, Input::Abandon(error.to_string()));
         }
     }
 
@@ -476,17 +293,11 @@ impl Executor for DefaultExecutor {
     }
 
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, kill_policy: Option<KillPolicy>) {
-        if !self.tasks.contains_key(&task_id) {
-            log_line(&format!("Ignoring kill request for unknown task {task_id}"));
-        }
-        self.kill_task(driver, &task_id, kill_policy.as_ref());
+        self.kill_requested(driver, &task_id, kill_policy.as_ref());
     }
 
     fn acknowledged(&mut self, driver: &Driver<Self>, _task_id: &TaskId, uuid: &[u8]) {
-        self.unacknowledged.remove(uuid);
-        if self.groups_launched > 0 && self.unacknowledged.is_empty() {
-            self.stop_if_done(driver);
-        }
+        self.update_acknowledged(driver, uuid);
     }
 
     fn error(&mut self, _driver: &Driver<Self>, message: &str) {
@@ -494,12 +305,7 @@ impl Executor for DefaultExecutor {
     }
 
     fn shutdown(&mut self, driver: &Driver<Self>) {
-        self.shutting_down = true;
-        let task_ids: Vec<TaskId> = self.tasks.keys().cloned().collect();
-        for task_id in task_ids {
-            self.kill_task(driver, &task_id, None);
-        }
-        self.stop_if_done(driver);
+        self.shut_down(driver, None);
     }
 }
 

@@ -1,5 +1,6 @@
 use mesos_api::v1::framework_info::capability;
-use mesos_api::v1::{CheckInfo, CheckStatusInfo, CommandInfo, check_info};
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{CheckInfo, CheckStatusInfo, CommandInfo, ExecutorId, check_info};
 
 use super::*;
 use crate::testing::{self, Fixture, ended, health_check, shell};
@@ -118,9 +119,10 @@ async fn unacknowledged_terminal_update_is_resent_on_resubscription() {
 
 #[tokio::test]
 async fn terminal_update_is_retained_while_the_agent_is_disconnected() {
-    let without_ack_wait = |options: &Options| CommandExecutor {
-        acknowledgement_wait_max: Duration::ZERO,
-        ..CommandExecutor::new(options)
+    let without_ack_wait = |options: &Options| {
+        let mut executor = CommandExecutor::new(options);
+        executor.supervisor.acknowledgement_wait_max = Duration::ZERO;
+        executor
     };
     let mut f = Fixture::start(without_ack_wait).await;
     f.launch(task("while ! [ -e go ]; do sleep 0.01; done")).await;

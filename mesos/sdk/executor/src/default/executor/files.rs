@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use mesos_api::v1::TaskId;
 use mesos_os::Signal;
+use mesos_task_options::lifecycle::Input;
 use mesos_task_options::messages::{Edit, Report, Service};
 use mesos_task_options::template::Inputs;
 use mesos_task_options::{File, OnChange, SECRET_PREFIX};
@@ -12,9 +13,10 @@ use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout};
 
-use super::{DefaultExecutor, Stage};
+use super::DefaultExecutor;
 use crate::default::renderer::{Outcome, Renderer};
 use crate::stderr::log_line;
+use crate::supervisor::Supervised;
 use crate::{Driver, tasks};
 
 /// How long a group waits for endpoints with which its templates can be rendered.
@@ -24,6 +26,8 @@ const REQUEST_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 /// How long a task without a health check gets to install its signal handlers.
 const SIGNAL_DELAY: Duration = Duration::from_secs(2);
+/// The time after which a signal is sent again if the agent has not taken it.
+const RESEND_DELAY: Duration = Duration::from_secs(1);
 /// The number of messages that wait for the renderer. The scheduler repeats those that are dropped.
 const QUEUED_MESSAGES_MAX: usize = 256;
 
@@ -125,7 +129,7 @@ impl DefaultExecutor {
         files: Vec<File>,
         directories: usize,
     ) -> Files {
-        let command = self.tasks.get(main).and_then(|task| task.info.command.as_ref());
+        let command = self.supervisor.tasks.get(main).and_then(|task| task.info.command.as_ref());
         let env = command.map(tasks::environment).unwrap_or_default();
         let inputs = Inputs { env, secrets: secrets(), services: BTreeMap::new() };
         let host = std::env::var(HOST_VARIABLE).ok();
@@ -148,7 +152,8 @@ impl DefaultExecutor {
     }
 
     fn files_refreshed(&mut self, driver: &Driver<Self>, outcome: Outcome) {
-        let Some(order) = self.order.as_mut().filter(|order| self.tasks.contains_key(&order.main)) else {
+        let Some(order) = self.order.as_mut().filter(|order| self.supervisor.tasks.contains_key(&order.main))
+        else {
             return;
         };
         let main = order.main.clone();
@@ -175,7 +180,7 @@ impl DefaultExecutor {
             *in_use = restart_hash;
         }
         files.restart_hash = restart_hash;
-        if (has_dependencies || is_editable) && self.connected {
+        if (has_dependencies || is_editable) && self.supervisor.connected {
             driver.message(
                 Report { hashes, needs_restart: files.needs_restart(), error: error.clone() }.encode(),
             );
@@ -188,7 +193,7 @@ impl DefaultExecutor {
             Phase::Preparing { deadline } if has_dependencies && Instant::now() < deadline => {}
             Phase::Preparing { .. } => {
                 let problem = error.unwrap_or_else(|| "The scheduler has not sent the endpoints".to_owned());
-                self.fail(driver, &main, problem);
+                self.step(driver, &main, Input::Abandon(problem));
             }
             Phase::Prepared => {}
             Phase::InUse { .. } => {
@@ -205,7 +210,8 @@ impl DefaultExecutor {
     /// A signal that arrives before its handler is installed would kill the task.
     pub(super) fn allow_signals_after_start(&self, driver: &Driver<Self>, task_id: &TaskId) {
         let is_main = self.order.as_ref().is_some_and(|order| order.main == *task_id);
-        if is_main && self.tasks.get(task_id).is_some_and(|task| task.info.health_check.is_none()) {
+        if is_main && self.supervisor.tasks.get(task_id).is_some_and(|task| task.info.health_check.is_none())
+        {
             let task_id = task_id.clone();
             driver.after(SIGNAL_DELAY, move |executor, driver| executor.allow_signals(driver, &task_id));
         }
@@ -222,15 +228,17 @@ impl DefaultExecutor {
 
     fn send_pending_signals(&mut self, driver: &Driver<Self>) {
         let Some(order) = &mut self.order else { return };
-        let is_running = self
-            .tasks
-            .get(&order.main)
-            .is_some_and(|main| main.stage == Stage::Launched && main.kill.is_none());
+        let is_running = self.supervisor.tasks.get(&order.main).is_some_and(|main| main.life.is_running());
         if is_running && matches!(order.files.phase, Phase::InUse { handles_signals: true, .. }) {
             let main = order.main.clone();
             for signal in std::mem::take(&mut order.files.pending_signals).into_iter().filter_map(Signal::new)
             {
-                self.signal(driver, &main, signal);
+                self.send_signal(driver, &main, signal, move |executor, driver, _| {
+                    if let Some(order) = &mut executor.order {
+                        order.files.pending_signals.insert(signal.number());
+                    }
+                    driver.after(RESEND_DELAY, Self::send_pending_signals);
+                });
             }
         }
     }

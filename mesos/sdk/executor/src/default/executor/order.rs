@@ -8,7 +8,6 @@ use mesos_task_options::labels::{self, FAILED_MEMBER_LABEL};
 use mesos_task_options::{Group, Member};
 
 use super::files::Files;
-use super::sidecars::Restarts;
 use super::{DefaultExecutor, Task};
 use crate::Driver;
 use crate::task_options::OptionsError;
@@ -77,8 +76,8 @@ impl DefaultExecutor {
             return Err(OptionsError::Members);
         }
         for sidecar in group.sidecars.iter().filter(|sidecar| sidecar.restarts_alone) {
-            if let Some(task) = self.tasks.get_mut(&TaskId::from(sidecar.task_id.as_str())) {
-                task.restarts = Some(Restarts::default());
+            if let Some(task) = self.supervisor.tasks.get_mut(&TaskId::from(sidecar.task_id.as_str())) {
+                task.life.enable_restarts();
             }
         }
         let files = self.prepare_files(driver, main, group.files, group.directories);
@@ -111,35 +110,36 @@ impl DefaultExecutor {
     /// Handles the terminal status of a task that has been removed.
     pub(super) fn ordered_task_ended(&mut self, driver: &Driver<Self>, task: &Task, mut status: TaskStatus) {
         let task_id = &task.info.task_id;
-        let has_others = self.tasks.values().any(|other| other.group == task.group);
-        let killing = TaskStatus { state: TaskState::TaskKilling.into(), ..self.status(task) };
+        let has_others =
+            self.supervisor.tasks.values().any(|other| other.process.group == task.process.group);
         let Some(order) = &mut self.order else { return };
-        let is_main_wanted = self.tasks.get(&order.main).is_some_and(|main| main.kill.is_none());
+        let is_main_wanted =
+            self.supervisor.tasks.get(&order.main).is_some_and(|main| !main.life.is_killed());
         let is_current_step = order.init.front().is_some_and(|step| step.task_id == task_id.value);
         if *task_id == order.main {
             if let Some(failure) = order.failure.take() {
                 failure.apply_to(&mut status);
             }
             order.last_status = Some(status);
-            if has_others && self.wants_killing {
+            if let Some(killing) = task.life.killing_status().filter(|_| has_others) {
                 // The framework must not take the task for healthy while the sidecars stop.
-                self.send(driver, killing);
+                driver.update(killing);
             }
         } else if is_current_step && is_main_wanted && status.state() == TaskState::TaskFinished {
             order.init.pop_front();
-            self.send(driver, status);
+            self.supervisor.send_terminal(driver, status);
             return self.launch_next(driver);
         } else {
-            if is_main_wanted && order.failure.is_none() && !self.shutting_down {
+            if is_main_wanted && order.failure.is_none() && !self.supervisor.shutting_down {
                 order.failure = order.failure_of(&status);
             }
-            self.send(driver, status);
+            self.supervisor.send_terminal(driver, status);
         }
-        self.kill_group(driver, task.group, task_id);
-        if self.tasks.values().all(|other| other.group != task.group)
+        self.kill_group(driver, task.process.group, task_id);
+        if self.supervisor.tasks.values().all(|other| other.process.group != task.process.group)
             && let Some(status) = self.order.as_mut().and_then(|order| order.last_status.take())
         {
-            self.send(driver, status);
+            self.supervisor.send_terminal(driver, status);
         }
     }
 }

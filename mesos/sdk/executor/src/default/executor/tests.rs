@@ -1,5 +1,8 @@
-use mesos_api::v1::HealthCheck;
+use std::time::Duration;
+
 use mesos_api::v1::framework_info::capability;
+use mesos_api::v1::{DurationInfo, HealthCheck};
+use mesos_task_options::labels::{self, GRACEFUL_TIMEOUT_LABEL};
 use mesos_task_options::{Group, Member};
 
 use super::*;
@@ -62,16 +65,43 @@ async fn mesos_8468_failed_launch_fails_its_group_only() {
 }
 
 #[tokio::test]
-async fn task_ignoring_sigterm_gets_sigkill_and_second_kill_is_ignored() {
+async fn task_ignoring_sigterm_gets_sigkill_and_second_kill_shortens_the_grace_period() {
     let mut f = Fixture::with(DefaultExecutor::new, |agent| {
         agent.capabilities = vec![capability::Type::TaskKillingState]
     })
     .await;
     f.launch_group(&[("t", "stubborn")]).await;
-    f.agent.kill("t", Some(Duration::from_millis(50))).await;
+    f.agent.kill("t", Some(Duration::from_secs(600))).await;
+    f.expect_all(&[("t", TaskState::TaskKilling)]).await;
+    wait_for_sigterm(&f, "stubborn").await;
     f.agent.kill("t", Some(Duration::ZERO)).await;
-    f.expect_all(&[("t", TaskState::TaskKilling), ("t", TaskState::TaskKilled)]).await;
+    f.expect_all(&[("t", TaskState::TaskKilled)]).await;
     assert_eq!(f.agent.nested("stubborn").await, [(vec![15, 9], false)]);
+    assert_eq!(ended(f.running).await, Ok(()));
+}
+
+async fn wait_for_sigterm(f: &Fixture, command: &'static str) {
+    while f.agent.nested(command).await[0].0.is_empty() {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+}
+
+#[tokio::test]
+async fn task_with_a_graceful_timeout_can_clean_up_and_still_fails() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    let mut task = TaskInfo {
+        max_completion_time: Some(DurationInfo { nanoseconds: 1 }),
+        kill_policy: Some(KillPolicy { grace_period: Some(DurationInfo { nanoseconds: i64::MAX }) }),
+        ..task("t", "stubborn")
+    };
+    labels::add(&mut task.labels, GRACEFUL_TIMEOUT_LABEL, "true");
+    f.agent.launch_group(vec![task]).await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    wait_for_sigterm(&f, "stubborn").await;
+    f.agent.end("stubborn", 0).await;
+    let status = f.expect_all(&[("t", TaskState::TaskFailed)]).await.remove(0);
+    assert_eq!(status.reason(), Reason::MaxCompletionTimeReached);
+    assert_eq!(f.agent.nested("stubborn").await, [(vec![15], false)]);
     assert_eq!(ended(f.running).await, Ok(()));
 }
 
