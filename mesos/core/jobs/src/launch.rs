@@ -19,7 +19,7 @@ use mesos_job_api::spec::variables::Origin;
 use mesos_job_api::spec::{Interval, Program, Secret, Spec};
 use mesos_job_api::{Parameters, Run};
 use mesos_task_options::TaskOptions;
-use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL, STOPS_FIRST_LABEL};
+use mesos_task_options::labels::{self, GRACEFUL_TIMEOUT_LABEL, IMAGE_DIGEST_LABEL, STOPS_FIRST_LABEL};
 use sha2::{Digest, Sha256};
 
 use crate::digests::ImageChoice;
@@ -166,6 +166,9 @@ impl Launch<'_> {
         }
         if self.spec().update.stop_first {
             labels::add(&mut all, STOPS_FIRST_LABEL, "true");
+        }
+        if self.spec().timeout.is_some() {
+            labels::add(&mut all, GRACEFUL_TIMEOUT_LABEL, "true");
         }
         all
     }

@@ -3,6 +3,7 @@
 use mesos_job_api::RunState::{self, Canceled, Failed, Missed, Queued, Running, Skipped, Succeeded};
 use mesos_job_api::view::JobState;
 use mesos_job_api::{Change, RolloutState};
+use mesos_task_options::labels::{self, GRACEFUL_TIMEOUT_LABEL};
 
 use crate::harness::{Condition, Harness};
 
@@ -20,6 +21,17 @@ fn batch_job_retries_each_instance() {
         harness.fail_over(0).run(20);
         assert_eq!((harness.launches().len(), states(&harness)), (launches, vec![state]));
     }
+}
+
+/// An agent that does not know the label still enforces the time, and one that does not know an option rejects the task.
+#[test]
+fn timeout_asks_for_its_grace_period_with_a_label_only() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("kind = 'batch'; command = 'serve'; timeout = 60").run(5);
+    let task = harness.launches()[0];
+    assert_eq!(task.max_completion_time.map(|time| time.nanoseconds), Some(60_000_000_000));
+    assert!(labels::has(task.labels.as_ref(), GRACEFUL_TIMEOUT_LABEL));
+    assert_eq!(task.data, None);
 }
 
 #[test]
