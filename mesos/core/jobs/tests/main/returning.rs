@@ -22,6 +22,17 @@ fn return_while_replacement_is_disconnected(harness: &mut Harness) {
 }
 
 #[test]
+fn task_without_a_replacement_is_kept_after_a_long_absence_of_its_agent() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("command = 'one'").run(60);
+    let original = harness.cluster.tasks_on("a");
+    harness.set("a", Condition::Unreachable).run(1800);
+    harness.set("a", Condition::Normal).run(60);
+    assert_eq!(harness.cluster.tasks_on("a"), original);
+    assert_eq!((harness.launches().len(), harness.state()), (1, JobState::Running));
+}
+
+#[test]
 fn task_takes_over_if_the_agent_of_its_replacement_becomes_unreachable() {
     let (mut harness, original, _) = replaced("env.A = 'a'");
     return_while_replacement_is_disconnected(&mut harness);

@@ -170,6 +170,26 @@ async fn checks_pause_while_the_agent_is_disconnected() {
 }
 
 #[tokio::test]
+async fn task_outlasts_a_long_absence_of_its_agent_and_no_update_piles_up() {
+    let longest = Duration::from_nanos(i64::MAX as u64);
+    let mut f = Fixture::with(DefaultExecutor::new, |agent| agent.options.recovery_timeout = longest).await;
+    let health_check = HealthCheck { delay_seconds: Some(3600.0), ..health_check("256", 1) };
+    f.agent.launch_group(vec![TaskInfo { health_check: Some(health_check), ..task("t", "task") }]).await;
+    f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
+    f.agent.disconnect().await;
+    // The executor resubscribes, but the agent does not confirm.
+    let before = f.agent.next_call().await.subscribe.unwrap();
+    tokio::time::pause();
+    tokio::time::sleep(Duration::from_hours(30 * 24)).await;
+    tokio::time::resume();
+    f.agent.disconnect().await;
+    assert_eq!(f.agent.next_call().await.subscribe.unwrap(), before);
+    assert_eq!(f.agent.nested("task").await, [(vec![], false)]);
+    assert_eq!(f.agent.nested("256").await, []);
+    assert!(!f.running.is_finished());
+}
+
+#[tokio::test]
 async fn health_check_command_runs_in_the_tasks_container_and_is_removed() {
     let mut f = Fixture::start(DefaultExecutor::new).await;
     let health_check = Some(health_check("512", 1));
