@@ -194,7 +194,7 @@ mod tests {
         assert_eq!(default(&["tasks"], "master").as_deref(), Some("m:1"));
         assert_eq!(default(&["quota", "set"], "master").as_deref(), Some("m:1"));
         assert_eq!(default(&["containers", "list"], "agent").as_deref(), Some("a:2"));
-        // `mesos run` starts its own cluster unless --master is given explicitly.
+        // `mesos run` applies the default itself, so that --local can override it.
         assert_eq!(default(&["run"], "master"), None);
     }
 

@@ -7,7 +7,8 @@
 //! * a [`Watch`] polls for rotations and immediately opens a download of each rotated file, which keeps it
 //!   readable after it is unlinked;
 //! * data read by name is accepted only after a later poll confirms that no rotation happened in between;
-//! * any data that could not be read is reported, with its size.
+//! * any data that could not be read is reported, with its size;
+//! * at the end, the agent's count of rotated bytes shows whether everything was read.
 
 #[cfg(test)]
 mod tests;
@@ -16,10 +17,11 @@ mod watch;
 use std::time::Duration;
 
 use libprocess::http::ClientResponse;
+use mesos_containerizer_api::Log;
 use tokio::sync::watch as signal;
 use tokio::time::Instant;
 
-use crate::api::NotFound;
+use crate::api::{NotFound, Refused, RequestError};
 use crate::sandbox::Sandbox;
 use watch::{View, Watch};
 
@@ -67,6 +69,16 @@ impl Loss {
     }
 }
 
+/// Whether a [`Follower`] has returned all of a file.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Completeness {
+    Complete,
+    /// At least this many bytes are missing; 0 if the amount is unknown.
+    Missing(u64),
+    /// A whole file may have been rotated away between two polls, and the agent keeps no count.
+    Unknown,
+}
+
 /// A reader that follows a file until it is signaled that writing has finished.
 pub(crate) struct Follower {
     sandbox: Sandbox,
@@ -85,6 +97,11 @@ pub(crate) struct Follower {
     over: signal::Receiver<bool>,
     /// The start of the current run of failed reads.
     failing: Option<Instant>,
+    /// Whether failed reads are retried for as long as more may be written.
+    is_persistent: bool,
+    /// The number of bytes returned, and the sum of the reported losses.
+    returned: u64,
+    losses: Option<Loss>,
     /// A loss to report before the next data.
     lost: Option<Loss>,
     /// Data to return after the loss that was just reported.
@@ -122,14 +139,35 @@ impl Follower {
             copy: None,
             over,
             failing: None,
+            is_persistent: false,
+            returned: 0,
+            losses: None,
             lost: None,
             ready: None,
         })
     }
 
-    /// Returns `true` if a whole file may have been lost unreported, because it filled up between two polls.
-    pub(crate) fn may_have_missed_a_file(&self) -> bool {
-        self.view.has_unverified_rotation
+    /// Makes the follower outlast any absence of the agent while more may be written, and the agent's timeout
+    /// after that.
+    pub(crate) fn persistent(self) -> Self {
+        Self { is_persistent: true, ..self }
+    }
+
+    /// Returns whether everything was read, for a follower that has gone from the beginning to the end of a
+    /// container's log.
+    pub(crate) async fn completeness(&self) -> anyhow::Result<Completeness> {
+        let rotated = match self.sandbox.read(&Log::count_name(&self.name), 0).await {
+            Ok((text, _)) => String::from_utf8_lossy(&text).parse::<u64>().ok(),
+            Err(error) if error.is::<NotFound>() => None,
+            Err(error) => return Err(error),
+        };
+        let returned_from_rotated = self.returned.saturating_sub(self.offset);
+        let missing = rotated.map(|rotated| rotated.saturating_sub(returned_from_rotated));
+        Ok(match (missing, self.losses) {
+            (Some(bytes @ 1..), _) | (_, Some(Loss { bytes, .. })) => Completeness::Missing(bytes),
+            (None, None) if self.view.has_unverified_rotation => Completeness::Unknown,
+            (Some(0) | None, None) => Completeness::Complete,
+        })
     }
 
     /// Continues reading at `offset`.
@@ -143,7 +181,7 @@ impl Follower {
     /// # Errors
     ///
     /// Fails if reads keep failing for the agent's timeout, or on the first failure after writing has
-    /// finished.
+    /// finished. A [persistent](Self::persistent) follower retries for longer.
     pub(crate) async fn next(&mut self) -> anyhow::Result<Option<Piece>> {
         if let Some(data) = self.ready.take() {
             return Ok(Some(Piece::Data(data)));
@@ -154,8 +192,7 @@ impl Follower {
             let step = match self.step(over).await {
                 Ok(step) => step,
                 Err(error) => {
-                    let since = *self.failing.get_or_insert_with(Instant::now);
-                    if over || since.elapsed() >= self.sandbox.agent().response_timeout() {
+                    if !self.may_retry(&error, over) {
                         return Err(error);
                     }
                     self.pause().await;
@@ -166,7 +203,11 @@ impl Follower {
             match step {
                 Step::Again => {}
                 // Merge consecutive losses into one report.
-                Step::Lost(loss) => self.lost = Some(self.lost.map_or(loss, |lost| lost.and(loss))),
+                Step::Lost(loss) => {
+                    for sum in [&mut self.lost, &mut self.losses] {
+                        *sum = Some(sum.map_or(loss, |sum| sum.and(loss)));
+                    }
+                }
                 Step::Data(data) => {
                     let Some(loss) = self.lost.take() else { return Ok(Some(Piece::Data(data))) };
                     self.ready = Some(data);
@@ -179,6 +220,17 @@ impl Follower {
                 },
             }
         }
+    }
+
+    fn may_retry(&mut self, error: &anyhow::Error, over: bool) -> bool {
+        let since = *self.failing.get_or_insert_with(Instant::now);
+        let has_time = since.elapsed() < self.sandbox.agent().response_timeout();
+        if !self.is_persistent {
+            return has_time && !over;
+        }
+        let is_denied =
+            error.is::<Refused>() || matches!(error.downcast_ref(), Some(RequestError::Unauthorized(_)));
+        has_time || !(over || is_denied)
     }
 
     async fn pause(&mut self) {
@@ -206,7 +258,9 @@ impl Follower {
 
     async fn step_named(&mut self, over: bool) -> anyhow::Result<Step> {
         let (data, size) = match self.sandbox.read_ahead(&self.name, self.offset, READ_BYTES_MAX).await {
-            // The file does not exist yet or is being rotated, or the task terminated before it started.
+            // The file was removed, or the task terminated before it started.
+            Err(error) if error.is::<NotFound>() && over => (Vec::new(), 0),
+            // The file does not exist yet or is being rotated.
             Err(error) if error.is::<NotFound>() => (Vec::new(), self.offset),
             read => read?,
         };
@@ -264,6 +318,11 @@ impl Follower {
         let chunk = self.sandbox.agent().chunk(&mut copy.response).await;
         let Ok(Some(chunk)) = chunk else {
             let missing = copy.size.saturating_sub(copy.position.max(self.offset));
+            if missing > 0 && self.offset > 0 && self.view.generation == self.generation + 1 {
+                // The download broke, as it does when the agent restarts, but the file may still have its name.
+                self.copy = None;
+                return Ok(Step::Again);
+            }
             return Ok(self.lose(Loss { bytes: missing, more: false }));
         };
         let begin = copy.position;
@@ -296,6 +355,7 @@ impl Follower {
 
     fn take(&mut self, data: Vec<u8>) -> Step {
         self.offset += data.len() as u64;
+        self.returned += data.len() as u64;
         self.overlap
             .extend_from_slice(data.get(data.len().saturating_sub(OVERLAP_BYTES_MAX)..).unwrap_or(&data));
         self.overlap.drain(..self.overlap.len().saturating_sub(OVERLAP_BYTES_MAX));

@@ -8,6 +8,7 @@ mod flags;
 mod help;
 mod images;
 mod inspection;
+mod local;
 mod log;
 pub(crate) mod mock_agent;
 mod operations;

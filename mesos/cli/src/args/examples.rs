@@ -22,24 +22,27 @@ Exit status: 0 on success, 1 on failure, 2 on a usage error, 141 if the output p
 'mesos run' exits with the status of its command.";
 
 pub(super) const RUN: &str = "Examples:
-  mesos run 'seq 3 | sort -r'                          run a shell command on a temporary cluster
+  mesos run 'seq 3 | sort -r'                          run a shell command
   mesos run -- ls -l '/my dir'                         run a program without a shell
   mesos run --image alpine -- cat /etc/os-release      run a program in an image
   mesos run --master 10.0.0.1:5050 'hostname'          run on an existing cluster
+  mesos run --local 'hostname'                         run on a temporary cluster on this machine
   mesos run --resources 'cpus:2;mem:512' --env N=4 'make -j$N'
   mesos run --uri https://example.com/data.tar.gz 'ls data'
   mesos run --volume data:data 'ls data'               attach a volume; see 'mesos volumes'
   mesos run -q 'cat /etc/hostname' > name              print only the command's output
 
-Without --master, a master and an agent are started in this process with a temporary directory, and
-everything is cleaned up on exit. MESOS_MASTER is ignored. Ctrl-C asks the command to exit and kills
-it after the grace period; a second Ctrl-C kills it immediately. If the command keeps producing
-output faster than it can be read, a warning on standard error reports how many bytes were lost.
+The task runs on the cluster in --master, MESOS_MASTER or the configuration file, where it survives
+a restart of its agent. Without any of these, or with --local, a master and an agent are started in
+this process with a temporary directory, and everything is cleaned up on exit.
+
+Ctrl-C asks the command to exit and kills it after the grace period; a second Ctrl-C kills it
+immediately. If the agent rotates output away before it is read, 'mesos run' reports that and fails.
 The executor's own messages appear only in the sandbox: see 'mesos cat TASK stderr'.
 
-A temporary cluster has no volumes, so with --volume the master defaults to MESOS_MASTER, the
-configuration file or 127.0.0.1:5050. The task runs on the agent that has the volumes, in their
-role, once no other task uses them. ':ro' requires the agent's filesystem/linux isolator.
+A temporary cluster has no volumes, so with --volume the master defaults to 127.0.0.1:5050. The task
+runs on the agent that has the volumes, in their role, once no other task uses them. ':ro' requires
+the agent's filesystem/linux isolator.
 
 A wait of more than 5 seconds for the master, an offer, the agent or a kill is explained on standard
 error, unless --quiet is given. After Ctrl-C or SIGTERM, 'mesos run' waits for the kill for at most
@@ -51,9 +54,9 @@ prints a warning. A master that loses its connection to 'mesos run' kills the ta
 A master that restarts while 'mesos run' is not connected never kills the task.
 
 Exit status: that of the command; 128 + N if it was terminated by signal N; 1 if the task failed for
-another reason, could not be launched, or its output could not be written; 2 on a usage error; 130
-if Ctrl-C stopped the command, unless it exited with its own status; 141 if the output pipe is
-closed, which also kills the command.";
+another reason, could not be launched, or any output was lost; 2 on a usage error; 130 if Ctrl-C
+stopped the command, unless it exited with its own status; 141 if the output pipe is closed, which
+also kills the command.";
 
 pub(super) const DOCTOR: &str = "Examples:
   mesos doctor                                       check this machine

@@ -5,7 +5,6 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use clap::Args;
-use clap::builder::ArgPredicate;
 use mesos_resources::Resources;
 use stout::duration;
 
@@ -15,10 +14,13 @@ use crate::leader::Leader;
 
 #[derive(Debug, Args)]
 pub(crate) struct Run {
-    /// Master address or ZooKeeper URL (zk://HOST:PORT,HOST:PORT/PATH) of the cluster to run on. If omitted,
-    /// a temporary cluster is started in this process, unless --volume is given
+    /// Master address or ZooKeeper URL (zk://HOST:PORT,HOST:PORT/PATH) of the cluster to run on. Defaults to
+    /// MESOS_MASTER or the configuration file, or else to a temporary cluster in this process
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) master: Option<Leader>,
+    /// Run on a temporary cluster in this process, even if a master is configured
+    #[arg(long, conflicts_with_all = ["master", "volumes"])]
+    local: bool,
     /// Maximum time to wait for the master to accept the subscription or respond to a request
     #[arg(long, default_value = "30secs", value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Duration,
@@ -28,9 +30,10 @@ pub(crate) struct Run {
     #[arg(long, default_value = "run", value_parser = Name::new())]
     pub(crate) name: String,
     /// Resources to request for the task, as NAME:VALUE pairs separated by semicolons (mem and disk in MB, or with GB or TB).
-    /// With --image, mem defaults to 512
-    #[arg(long, default_value = "cpus:0.1;mem:32", default_value_if("image", ArgPredicate::IsPresent, "cpus:0.1;mem:512"), value_name = "RESOURCES", value_parser = resources)]
-    pub(crate) resources: Resources,
+    /// CPU and memory are limited only if they are listed. Otherwise the task requests cpus:0.1 and mem:32
+    /// (mem:512 with --image), and may use more
+    #[arg(long, value_name = "RESOURCES", value_parser = resources)]
+    pub(crate) resources: Option<Resources>,
     /// Docker or OCI image to run, as Docker would: PROGRAM follows its entrypoint, and defaults to its command
     #[arg(long, value_name = "NAME", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub(crate) image: Option<String>,
@@ -56,9 +59,9 @@ pub(crate) struct Run {
     /// Maximum time to wait, beyond the grace period, for the task to be killed after Ctrl-C or SIGTERM
     #[arg(long, value_name = "DURATION", default_value = "15secs", value_parser = duration::parse)]
     pub(crate) kill_timeout: Duration,
-    /// Keep the task running while its agent restarts or is upgraded
-    #[arg(long)]
-    pub(crate) checkpoint: bool,
+    /// Has no effect: a task on an existing cluster is always checkpointed
+    #[arg(long = "checkpoint", hide = true)]
+    _checkpoint: bool,
     /// Print only the command's output, warnings and errors
     #[arg(long, short)]
     pub(crate) quiet: bool,
@@ -74,26 +77,23 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    /// Checks the arguments against each other, and selects the default master if the task needs volumes.
+    /// Checks the arguments against each other, and selects the master.
     pub(super) fn complete(&mut self, config: &Config) -> Result<(), String> {
         self.check_command()?;
         self.check_volumes()?;
-        if self.master.is_none() && !self.volumes.is_empty() {
-            let from_environment = std::env::var("MESOS_MASTER").ok();
-            let master = from_environment.as_deref().or(config.master()).unwrap_or(DEFAULT_MASTER);
-            self.master = Some(master.parse().map_err(|problem| format!("MESOS_MASTER: {problem}"))?);
+        if self.master.is_none() && !self.local {
+            let from_environment = std::env::var_os("MESOS_MASTER");
+            let from_environment = from_environment.as_ref().map(|master| master.to_string_lossy());
+            // A temporary cluster has no volumes.
+            let default = (!self.volumes.is_empty()).then_some(DEFAULT_MASTER);
+            let master = from_environment.as_deref().or(config.master()).or(default);
+            self.master =
+                master.map(str::parse).transpose().map_err(|problem| format!("MESOS_MASTER: {problem}"))?;
         }
         if self.master.is_some() && self.volumes.is_empty() {
             self.role = self.role.take().or_else(|| config.role.clone());
         }
         self.default_user = config.user.clone().filter(|_| self.master.is_some());
-        if self.master.is_none() && (std::env::var_os("MESOS_MASTER").is_some() || config.master().is_some())
-        {
-            crate::output::note(
-                "warning: running on a temporary cluster on this machine; pass --master to use the master in \
-                 MESOS_MASTER or the configuration file",
-            );
-        }
         Ok(())
     }
 

@@ -21,7 +21,7 @@ use super::command_info::uris;
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
 use super::launcher::waits::Waits;
 use super::launcher::{
-    KILL_INTERVAL, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown, until,
+    KILL_INTERVAL, LIMITS_OMITTED, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown, until,
 };
 use super::run::framework;
 use super::status::{describe, is_last};
@@ -195,6 +195,7 @@ async fn follow(
                 }
                 Some(LaunchEvent::Rescinded) if interrupted => return Ok(ExitCode::from(INTERRUPTED)),
                 Some(LaunchEvent::Rescinded) => note(RESCINDED),
+                Some(LaunchEvent::LimitsOmitted) => note(LIMITS_OMITTED),
                 Some(LaunchEvent::Update(status)) => {
                     let update = describe(&status, &format!(" for task '{}'", status.task_id));
                     line(&format!("Received status update {update}"))?;

@@ -6,6 +6,7 @@ pub(super) mod waits;
 
 use std::time::Duration;
 
+use mesos_api::v1::agent_info::capability::Type as AgentCapability;
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::scheduler::call;
 use mesos_api::v1::scheduler::event::Subscribed;
@@ -15,14 +16,23 @@ use mesos_api::v1::{
 };
 use mesos_resources::Resources;
 use mesos_scheduler::{Driver, Running, Scheduler};
+use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
+use super::agent_name::agents;
+use crate::api::Api;
 use crate::output::{multiline, plain};
 
 /// Interval at which a kill is retried until the task terminates. A newly started master knows only the tasks
 /// of agents that have reregistered.
 pub(super) const KILL_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Time for which an offer that does not fit is refused. A larger offer is not affected.
+const NO_FIT_FILTER: Filters = Filters { refuse_seconds: Some(300.0) };
+
+/// Maximum time to wait for an agent's capabilities.
+const CAPABILITIES_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The tasks to launch: independent tasks, or a task group with its executor.
 #[derive(Clone)]
@@ -58,6 +68,8 @@ pub(super) enum LaunchEvent {
         offers: Vec<String>,
     },
     Launched(AgentId),
+    /// The agent does not support limits, so the tasks were launched without them.
+    LimitsOmitted,
     /// The offer was rescinded before the launch reached the master. No task has started, and another offer is awaited.
     Rescinded,
     Update(Box<TaskStatus>),
@@ -67,6 +79,10 @@ pub(super) enum LaunchEvent {
 
 /// The message for [`LaunchEvent::Rescinded`].
 pub(super) const RESCINDED: &str = "the master rescinded the offer before the launch; waiting for another";
+
+/// The message for [`LaunchEvent::LimitsOmitted`].
+pub(super) const LIMITS_OMITTED: &str =
+    "the agent lacks TASK_RESOURCE_LIMITS, so it may limit the task to its request (--resources)";
 
 enum Stage {
     AwaitingOffer,
@@ -80,18 +96,47 @@ pub(super) struct Launcher {
     plan: Plan,
     stage: Stage,
     attachments: Option<Attachments>,
+    /// The master to ask whether an agent supports limits, if the tasks may run without them.
+    optional_limits: Option<(Api, Handle)>,
     events: mpsc::UnboundedSender<LaunchEvent>,
 }
 
 impl Launcher {
     pub(super) fn new(plan: Plan) -> (Self, mpsc::UnboundedReceiver<LaunchEvent>) {
         let (events, receiver) = mpsc::unbounded_channel();
-        (Self { plan, stage: Stage::AwaitingOffer, attachments: None, events }, receiver)
+        (
+            Self { plan, stage: Stage::AwaitingOffer, attachments: None, optional_limits: None, events },
+            receiver,
+        )
     }
 
     /// Restricts the launch to offers that contain these volumes.
     pub(super) fn with_attachments(self, attachments: Option<Attachments>) -> Self {
         Self { attachments, ..self }
+    }
+
+    /// Omits the tasks' limits on an agent that does not support them, according to `master`.
+    pub(super) fn with_optional_limits(self, master: Api) -> Self {
+        let has_limits = self.plan.tasks.iter().any(|task| !task.limits.is_empty());
+        Self { optional_limits: has_limits.then(|| (master, Handle::current())), ..self }
+    }
+
+    fn launch(&self, driver: &Driver, offer: Offer) {
+        let (driver, attachments) = (driver.clone(), self.attachments.clone());
+        let (mut plan, agent) = (self.plan.clone(), offer.agent_id.clone());
+        let accept = move |plan: Plan| {
+            let operation = plan.operation(&offer, attachments.as_ref());
+            driver.accept([offer.id], vec![operation], forever());
+        };
+        let Some((master, runtime)) = &self.optional_limits else { return accept(plan) };
+        let (master, events) = (master.clone(), self.events.clone());
+        runtime.spawn(async move {
+            if lacks_limits(&master, &agent).await {
+                plan.tasks.iter_mut().for_each(|task| task.limits.clear());
+                let _ = events.send(LaunchEvent::LimitsOmitted);
+            }
+            accept(plan);
+        });
     }
 
     fn emit(&self, events: LaunchEvent) {
@@ -127,8 +172,7 @@ impl Scheduler for Launcher {
         match chosen {
             Some(offer) => {
                 let agent = offer.agent_id.clone();
-                let operation = plan.clone().operation(&offer, self.attachments.as_ref());
-                driver.accept([offer.id], vec![operation], forever());
+                self.launch(driver, offer);
                 driver.suppress(Vec::new());
                 self.stage = Stage::Launched { dropped: 0 };
                 self.emit(LaunchEvent::Launched(agent));
@@ -137,7 +181,7 @@ impl Scheduler for Launcher {
             None => self.emit(LaunchEvent::NoFit { needed, offers: on_offer }),
         }
         if !rest.is_empty() {
-            driver.decline(rest, None);
+            driver.decline(rest, Some(NO_FIT_FILTER));
         }
     }
 
@@ -173,6 +217,17 @@ impl Scheduler for Launcher {
     fn error(&mut self, _driver: &Driver, text: String) {
         self.emit(LaunchEvent::Error(multiline(&text)));
     }
+}
+
+/// Returns whether the master lists the agent without support for `TaskInfo.limits`. If it does not list
+/// the agent, its validation of the launch decides.
+async fn lacks_limits(master: &Api, id: &AgentId) -> bool {
+    let Ok(Ok(listed)) = tokio::time::timeout(CAPABILITIES_TIMEOUT, agents(master)).await else {
+        return false;
+    };
+    listed.iter().find(|agent| agent.agent_info.id.as_ref() == Some(id)).is_some_and(|agent| {
+        agent.capabilities.iter().all(|it| it.r#type() != AgentCapability::TaskResourceLimits)
+    })
 }
 
 /// Maximum number of offers listed in a message.

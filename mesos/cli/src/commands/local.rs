@@ -1,6 +1,7 @@
 //! `mesos local`, and the embedded cluster of `mesos run`.
 
 mod announcement;
+mod directory;
 pub(super) mod images;
 
 use std::io::{self, IsTerminal as _};
@@ -40,16 +41,15 @@ stout::flags! {
             /// Port of the master; 0 selects a free port. Agents always use free ports.
             port: u16 = 5050,
 
-            /// Work directory for the master and agents. Defaults to a temporary directory that is removed on
-            /// exit.
+            /// Work directory for the master and agents. Defaults to ~/.local/state/mesos/local/PORT, or for
+            /// root /var/lib/mesos-local/PORT, which is removed on exit unless it has volumes.
             work_dir: Option<PathBuf>,
 
             /// Resources of each agent, such as 'cpus:2;mem:1024'. By default each agent offers all of the
             /// machine's resources.
             resources: Option<String>,
 
-            /// Give each agent a storage provider on this machine's disk, for 'mesos volumes create'. Without
-            /// --work_dir, the volumes are removed on exit.
+            /// Give each agent a storage provider on this machine's disk, for 'mesos volumes create'.
             local_volumes: bool,
 
             /// Subnet of a bridge for the private networks and DNS names of jobs, such as 172.30.0.0/20. This needs
@@ -82,7 +82,7 @@ impl LocalFlags {
     }
 }
 
-/// Runs a cluster until interrupted. A temporary work directory is stored in `directory`, and may be written
+/// Runs a cluster until interrupted. A default work directory is stored in `directory`, and may be written
 /// to until the runtime has shut down.
 pub(crate) async fn local(
     mut flags: LocalFlags,
@@ -94,7 +94,7 @@ pub(crate) async fn local(
         Some(work_dir) => {
             std::path::absolute(work_dir).context("failed to resolve --work_dir to an absolute path")?
         }
-        None => directory.insert(Temporary::make()?).path().to_owned(),
+        None => directory.insert(directory::take(flags.port)?).path().to_owned(),
     };
     let _lock = crate::work_dir::lock(&work_dir)?;
     if flags.logging.quiet && !flags.json && io::stdout().is_terminal() {
@@ -138,6 +138,7 @@ pub(crate) async fn local(
         server.stop().await;
     }
     end(&cluster, &mut interrupts).await;
+    directory.iter().for_each(directory::report_if_kept);
     announced.map(|()| ExitCode::SUCCESS)
 }
 

@@ -17,14 +17,16 @@ use mesos_api::v1::framework_info::{Capability, capability};
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo, TaskId, TaskInfo, TaskStatus};
 use mesos_local::{Cluster, StartError};
 use mesos_scheduler::{Config, Running};
-use output::Output;
+use output::{AlreadyReported, Output};
 use progress::Progress;
 use tokio::sync::mpsc;
 use volumes::Volumes;
 
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
 use super::launcher::waits::Waits;
-use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown};
+use super::launcher::{
+    KILL_INTERVAL, LIMITS_OMITTED, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown,
+};
 use super::pull_progress;
 use super::status::{describe, exit_status, is_command_exit, is_last};
 use crate::address::Address;
@@ -155,11 +157,13 @@ async fn follow(
     let uris = task.command.iter().flat_map(|command| &command.uris).map(|uri| uri.value.clone()).collect();
     let (launcher, events) = Launcher::new(Plan { tasks: vec![task], group: None });
     let launcher = launcher.with_attachments(volumes.as_ref().map(|it| it.attachments.clone()));
+    let launcher = if args.master.is_some() { launcher.with_optional_limits(api.clone()) } else { launcher };
     let role = volumes.as_ref().map(|it| it.role.as_str()).or(args.role.as_deref()).unwrap_or("*");
     waits.set_role(role);
     let mut info =
         framework("mesos run", role, &args.default_user.clone().unwrap_or_else(mesos_os::user_name));
-    info.checkpoint = args.checkpoint.then_some(true);
+    // A temporary cluster's agent never restarts.
+    info.checkpoint = Some(args.master.is_some());
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
     let mut config = Config::new(leader.for_scheduler(), info);
     config.answer_wait_max = args.timeout;
@@ -263,9 +267,10 @@ impl Follower {
                 () = tokio::time::sleep_until(subscribed_by), if self.framework.is_none() => {
                     let reason = self.unavailable.as_deref().unwrap_or("no response");
                     let wait = stout::duration::format(self.timeout);
+                    let hint = if self.own_cluster { "" } else { "; --local runs without a master" };
                     bail!(
                         "the master at {} (--master) did not accept the subscription within {wait} \
-                         (--timeout): {reason}",
+                         (--timeout): {reason}{hint}",
                         self.master
                     );
                 }
@@ -315,6 +320,7 @@ impl Follower {
                 self.progress.waiting(format!("waiting for an offer that fits: {cause}"));
             }
             LaunchEvent::Launched(agent) => self.agent = Some(agent),
+            LaunchEvent::LimitsOmitted => self.progress.info(LIMITS_OMITTED),
             LaunchEvent::Rescinded => {
                 self.agent = None;
                 if let Some(status) = self.end {
@@ -408,15 +414,15 @@ impl Follower {
         tokio::select! {
             drained = output.drain(self.over.as_deref().unwrap_or_default()) => {
                 let error = drained.err()?;
-                if !error.is::<Closed>() {
+                if !error.is::<Closed>() && !error.is::<AlreadyReported>() {
                     note(&format!("failed to copy all of the task's output: {error:#}"));
                 }
-                Some(ExitCode::from(unwritable(&error).unwrap_or(1)))
+                Some(ExitCode::from(unwritable(&error).or(self.end).unwrap_or(1)))
             }
             () = self.deadline.passed() => {
                 self.progress.warn("the rest of the task's output was not copied in time (--kill-timeout)");
                 self.forced = true;
-                self.end.map(ExitCode::from)
+                Some(ExitCode::from(self.end.unwrap_or(INTERRUPTED)))
             }
             () = interrupts.next() => {
                 self.forced = true;

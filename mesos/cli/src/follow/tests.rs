@@ -97,6 +97,12 @@ impl Fixture {
         }
     }
 
+    async fn completeness(&mut self) -> Completeness {
+        self.over.send_replace(true);
+        while self.follower.next().await.unwrap().is_some() {}
+        self.follower.completeness().await.unwrap()
+    }
+
     /// Reads to the end and returns the text and the reported losses.
     async fn rest(mut self) -> (String, Vec<Loss>) {
         self.over.send_replace(true);
@@ -194,14 +200,46 @@ async fn rotations_missed_between_polls_are_reported() {
 
 #[tokio::test]
 async fn rotation_before_the_first_poll_may_hide_a_loss() {
-    let late = Fixture::new(&[("stdout.1", &text(1)), ("stdout", &text(2))]).await;
-    assert!(late.follower.may_have_missed_a_file());
+    let mut late = Fixture::new(&[("stdout.1", &text(1)), ("stdout", &text(2))]).await;
+    assert_eq!(late.completeness().await, Completeness::Unknown);
+    fs::write(late.path(".stdout.rotated"), text(1).len().to_string()).unwrap();
+    assert_eq!(late.completeness().await, Completeness::Complete);
 
     let mut early = Fixture::new(&[("stdout", &text(0))]).await;
     assert_eq!(early.data().await, text(0));
     early.rename(&text(1));
     assert_eq!(early.data().await, text(1));
-    assert!(!early.follower.may_have_missed_a_file());
+    assert_eq!(early.completeness().await, Completeness::Complete);
+}
+
+#[tokio::test]
+async fn count_reveals_the_loss_of_files_that_look_alike() {
+    let mut fixture = Fixture::new(&[("stdout", &text(0))]).await;
+    assert_eq!(fixture.data().await, text(0));
+    // This is all that remains after three rotations.
+    fixture.rename(&text(0));
+    let size = text(0).len() as u64;
+    fs::write(fixture.path(".stdout.rotated"), (3 * size).to_string()).unwrap();
+    assert_eq!(fixture.completeness().await, Completeness::Missing(2 * size));
+}
+
+#[tokio::test]
+async fn removed_file_is_incomplete() {
+    let mut fixture = Fixture::new(&[("stdout", "one ")]).await;
+    assert_eq!(fixture.data().await, "one ");
+    fs::remove_file(fixture.path("stdout")).unwrap();
+    assert_eq!(fixture.completeness().await, Completeness::Missing(0));
+}
+
+#[tokio::test]
+async fn persistent_follower_outlasts_an_absent_agent_until_the_end() {
+    let mut follower = Fixture::new(&[]).await.follower.persistent();
+    let absent = anyhow::Error::from(RequestError::Unreachable(String::new()));
+    assert!(follower.may_retry(&absent, true));
+    follower.failing = Instant::now().checked_sub(follower.sandbox.agent().response_timeout());
+    assert!(follower.may_retry(&absent, false));
+    assert!(!follower.may_retry(&absent, true));
+    assert!(!follower.may_retry(&RequestError::Unauthorized(String::new()).into(), false));
 }
 
 #[tokio::test]

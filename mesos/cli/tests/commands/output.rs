@@ -6,8 +6,8 @@ use std::process::{Command, Stdio};
 
 use super::run::assert_cleaned_up;
 use crate::harness::{
-    Cluster, Finished, Framework, Scratch, TIMEOUT, command_task, finish, finish_within, framework_info,
-    mesos, until,
+    Cluster, Finished, Framework, Scratch, Shell, TIMEOUT, command_task, finish, finish_within,
+    framework_info, mesos, until,
 };
 
 /// The shell's exit status for a program killed by SIGPIPE.
@@ -17,7 +17,7 @@ const SIGPIPE_STATUS: Option<i32> = Some(141);
 fn run_with_closed_stdout(scratch: &Scratch, arguments: &[&str]) -> Finished {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
-    let mut command = mesos(scratch);
+    let mut command = super::local::in_scratch(scratch, mesos(scratch));
     command.args(arguments).process_group(0).stdin(Stdio::null()).stdout(writer).stderr(Stdio::piped());
     let child = command.spawn().expect("failed to start the command under test");
     let output = child.wait_with_output().expect("failed to wait for the child");
@@ -121,6 +121,20 @@ fn output_is_complete_across_a_rotation() {
     let script =
         format!("set -o pipefail; $MESOS run -q --master {} 'seq 1 14000000' | cksum", cluster.master());
     assert_eq!(shell(&cluster.scratch, &script), shell(&cluster.scratch, "seq 1 14000000 | cksum"));
+}
+
+/// The agent keeps no rotated file, and the task fills many at once.
+#[test]
+fn run_fails_if_output_is_lost() {
+    let flags = [
+        "--container_logger=org_apache_mesos_LogrotateContainerLogger",
+        r#"--modules={"libraries": [{"modules": [{"name": "org_apache_mesos_LogrotateContainerLogger",
+            "parameters": [{"key": "max_stdout_size", "value": "4KB"},
+                           {"key": "logrotate_stdout_options", "value": "rotate 0"}]}]}]}"#,
+    ];
+    let cluster = Cluster::separate(1, &[], &flags);
+    let run = Shell::of(&cluster).exits("run -q 'head -c 1000000 /dev/zero'", 1);
+    assert!(run.stderr.contains("bytes of stdout were rotated away"), "{}", run.stderr);
 }
 
 #[test]

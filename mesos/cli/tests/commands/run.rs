@@ -5,7 +5,9 @@ use std::fs;
 use nix::sys::signal::Signal;
 
 use super::call;
-use crate::harness::{Cluster, Daemon, Scratch, mesos, mesos_on_a_terminal, processes_of, until};
+use crate::harness::{
+    Cluster, Daemon, Scratch, Shell, finish, get_json, mesos, mesos_on_a_terminal, processes_of, until,
+};
 
 /// Asserts that the command left no processes or files behind.
 #[track_caller]
@@ -13,6 +15,7 @@ pub(super) fn assert_cleaned_up(scratch: &Scratch) {
     let left: Vec<_> =
         fs::read_dir(scratch.temporary()).unwrap().map(|entry| entry.unwrap().path()).collect();
     assert!(left.is_empty(), "{left:?}");
+    assert_eq!(super::local::directories(scratch).first(), None);
     let processes = processes_of(scratch.path());
     let command =
         |pid| fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap_or_default().replace('\0', " ");
@@ -25,6 +28,23 @@ fn run_prints_the_output_of_the_command() {
     let run = call(&scratch, &["run", "echo hello from Mesos"]);
     assert_eq!((run.code, run.stdout.as_str()), (Some(0), "hello from Mesos\n"), "{}", run.stderr);
     assert_cleaned_up(&scratch);
+}
+
+#[test]
+fn run_uses_the_configured_master_unless_it_is_told_to_run_locally() {
+    let cluster = Cluster::local(1);
+    let completed = || get_json(cluster.master(), "/frameworks")["completed_frameworks"].clone();
+    let shell = Shell::of(&cluster);
+    assert_eq!(shell.output("run --local 'echo here'"), "here\n");
+    assert_eq!(completed(), serde_json::json!([]));
+
+    shell.output("run true");
+    let config = cluster.scratch.file("config.toml", &format!("master = '{}'", cluster.master()));
+    let run = finish(mesos(&cluster.scratch).env("MESOS_CONFIG", config).args(["run", "true"]));
+    assert_eq!(run.code, Some(0), "{run:?}");
+    let framework = until("both frameworks to complete", || completed().get(1).cloned());
+    assert_eq!(framework["checkpoint"], true);
+    assert_eq!(framework["completed_tasks"][0]["limits"]["mem"], "Infinity");
 }
 
 #[test]
@@ -50,7 +70,7 @@ fn run_reports_the_amounts_when_its_local_cluster_is_too_small() {
     for resources in ["cpus:9999", "foo:1"] {
         let run = call(&scratch, &["run", "--quiet", "--resources", resources, "true"]);
         assert_eq!((run.code, run.stdout.as_str()), (Some(1), ""), "{}", run.stderr);
-        for part in [&format!("the task needs {resources}"), "cpus:", "mem:"] {
+        for part in ["the task needs ", resources, "but a local cluster on this machine has cpus:"] {
             assert!(run.stderr.contains(part), "{}", run.stderr);
         }
     }
@@ -65,7 +85,7 @@ fn run_reports_available_resources_while_it_waits() {
         command.args(["run", "--master", cluster.master(), "--resources", "cpus:9999", "true"]).args(quiet);
         let name = format!("run-{}", quiet.len());
         let mut run = Daemon::spawn(&cluster.scratch, &name, command);
-        let expected = "needs cpus:9999, but the offer has cpus:2; ";
+        let expected = "needs cpus:9999; mem:32, but the offer has cpus:2; ";
         until("the available resources to be reported", || run.log().contains(expected).then_some(()));
         run.signal(Signal::SIGINT);
         assert_eq!(run.wait().code(), Some(130), "{}", run.log());

@@ -6,8 +6,9 @@ use nix::sys::signal::Signal;
 use serde_json::Value;
 
 use super::call;
+use super::local::{directories, in_scratch};
 use super::run::assert_cleaned_up;
-use crate::harness::{Cluster, Daemon, Scratch, get_json, mesos, mesos_on_a_terminal, until};
+use crate::harness::{Cluster, Daemon, Scratch, finish, get_json, mesos, mesos_on_a_terminal, until};
 
 /// A task that prints `started` and ignores SIGTERM and SIGINT.
 const STUBBORN: &str = "trap '' TERM INT; echo started; while :; do sleep 0.2; done";
@@ -56,7 +57,7 @@ fn second_ctrl_c_stops_the_tasks_of_a_local_cluster_immediately() {
 fn hangup_stops_a_local_cluster_and_cleans_up() {
     for signal in [Signal::SIGHUP, Signal::SIGINT] {
         let scratch = Scratch::new();
-        let mut command = mesos_on_a_terminal(&scratch);
+        let mut command = in_scratch(&scratch, mesos_on_a_terminal(&scratch));
         command.args(["local", "--port=0"]);
         let mut local = Daemon::spawn(&scratch, "local", command);
         local.until_printed("'ready'", |output| output.contains("ready\n").then_some(()));
@@ -69,10 +70,10 @@ fn hangup_stops_a_local_cluster_and_cleans_up() {
 #[test]
 fn startup_of_many_agents_can_be_interrupted() {
     let scratch = Scratch::new();
-    let arguments = ["local", "--port=0", "--agents=100", "--resources=cpus:1;mem:32"].map(str::to_owned);
-    let mut local = Daemon::start(&scratch, "local", &arguments);
-    let begun = || fs::read_dir(scratch.temporary()).is_ok_and(|mut entries| entries.next().is_some());
-    until("startup to begin", || begun().then_some(()));
+    let mut command = in_scratch(&scratch, mesos(&scratch));
+    command.args(["local", "--port=0", "--agents=100", "--resources=cpus:1;mem:32"]);
+    let mut local = Daemon::spawn(&scratch, "local", command);
+    until("startup to begin", || directories(&scratch).pop());
     local.signal(Signal::SIGINT);
     assert_eq!(local.wait().code(), Some(0), "{}", local.log());
     assert_cleaned_up(&scratch);
@@ -81,7 +82,7 @@ fn startup_of_many_agents_can_be_interrupted() {
 #[test]
 fn too_many_agents_are_rejected_with_the_limit() {
     let scratch = Scratch::new();
-    let done = call(&scratch, &["local", "--port=0", "--agents=100000"]);
+    let done = finish(in_scratch(&scratch, mesos(&scratch)).args(["local", "--port=0", "--agents=100000"]));
     assert_eq!((done.code, done.stdout.as_str()), (Some(1), ""), "{}", done.stderr);
     for part in ["100000 agents are too many", "can run with"] {
         assert!(done.stderr.contains(part), "{}", done.stderr);
@@ -92,8 +93,12 @@ fn too_many_agents_are_rejected_with_the_limit() {
 #[test]
 fn next_command_removes_the_directory_of_a_killed_one() {
     let scratch = Scratch::new();
-    let mut local = Daemon::start(&scratch, "local", &["local".to_owned(), "--port=0".to_owned()]);
+    // Without a state directory, the cluster uses a temporary one.
+    let mut command = mesos(&scratch);
+    command.env("XDG_STATE_HOME", scratch.file("file", "")).args(["local", "--port=0"]);
+    let mut local = Daemon::spawn(&scratch, "local", command);
     local.until_printed("'ready'", |output| output.contains("ready\n").then_some(()));
+    assert!(local.log().contains("not safe for volumes"), "{}", local.log());
     let directories = || fs::read_dir(scratch.temporary()).unwrap().count();
     let next = || assert_eq!(call(&scratch, &["run", "true"]).code, Some(0));
     next();

@@ -104,7 +104,7 @@ fn commands_accept_short_ids() {
 
 /// Starts `mesos local` on a terminal, and returns it with its output up to the suggested command.
 fn local(scratch: &Scratch, flags: &[&str]) -> (Terminal, String) {
-    let mut command = mesos_in_a_session(scratch);
+    let mut command = super::local::in_scratch(scratch, mesos_in_a_session(scratch));
     command.env_remove("RUST_LOG").args(["local", "--port=0"]).args(flags);
     let mut terminal = Terminal::start(command, 30, 100);
     let text = terminal.read_through("'echo hello'");

@@ -13,8 +13,8 @@ const MB: u64 = 1 << 20;
 fn volume_is_created_during_startup_then_grown_restored_and_destroyed() {
     let (scratch, port) = (Scratch::new(), free_port());
     let shell = Shell { scratch: &scratch, master: &format!("127.0.0.1:{port}") };
-    let _local =
-        Daemon::spawn(&scratch, "local", shell.command(&format!("local --local_volumes --port={port}")));
+    let command = shell.command(&format!("local --local_volumes --port={port}"));
+    let _local = Daemon::spawn(&scratch, "local", super::local::in_scratch(&scratch, command));
     let created = shell.json("volumes create data --size 32MB");
     assert_eq!((&created["name"], &created["bytes"]), (&json!("data"), &json!(32 * MB)));
     let (host, id) = (created["hostname"].as_str().expect("a host"), created["id"].as_str().expect("an ID"));
@@ -142,6 +142,8 @@ fn invalid_arguments_are_usage_errors() {
         ("volumes destroy", "VOLUME"),
         ("volumes destroy data --snapshot monday", "cannot be used with"),
         ("run --volume data:/data true", "relative path"),
+        ("run --volume data:data --local true", "'--local'"),
+        ("run --master m:1 --local true", "'--local'"),
     ] {
         let problem = shell.exits(line, 2).stderr;
         assert!(problem.contains(part), "{line}: {problem}");

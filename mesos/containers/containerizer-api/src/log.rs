@@ -13,6 +13,9 @@ use crate::Rotation;
 /// The file name suffix of a compressed log.
 const GZIP_SUFFIX: &str = ".gz";
 
+/// The maximum number of digits in a byte count.
+const COUNT_BYTES_MAX: u64 = 20;
+
 /// The directory of a [`Log`].
 pub trait LogDirectory: Send + Sync {
     /// Opens or creates a file for writing at its end.
@@ -37,6 +40,13 @@ pub struct Log {
 }
 
 impl Log {
+    /// Returns the name of the file that has the decimal number of bytes that were rotated out of the log
+    /// `name`. Rotated files can be identical, so only this count shows a reader whether it has missed one.
+    #[must_use]
+    pub fn count_name(name: &str) -> String {
+        format!(".{name}.rotated")
+    }
+
     /// Opens or creates the file.
     pub fn open(
         directory: Arc<dyn LogDirectory>,
@@ -67,8 +77,21 @@ impl Log {
         format!("{}.{age}", self.name)
     }
 
+    /// Adds the size of the current file to the [count](Self::count_name).
+    fn count(&self) -> io::Result<()> {
+        let name = Self::count_name(self.name);
+        let mut file = self.directory.append(&name)?;
+        let text = io::read_to_string(self.directory.read(&name)?.take(COUNT_BYTES_MAX))?;
+        let count = text.parse::<u64>().unwrap_or_default().saturating_add(self.size);
+        file.set_len(0)?;
+        file.rewind()?;
+        file.write_all(count.to_string().as_bytes())
+    }
+
     fn rotate(&mut self) -> io::Result<()> {
         self.finish_compression();
+        // The output matters more than its count.
+        let _ = self.count();
         if self.rotation.kept == 0 || !self.shift() {
             self.file.set_len(0)?;
             self.file.rewind()?;

@@ -92,7 +92,7 @@ impl Waits {
             LaunchEvent::Launched(agent) => self.stage = Stage::Staging(agent.clone()),
             LaunchEvent::Rescinded => self.stage = Stage::NoOffer,
             LaunchEvent::Update(status) => self.update(status.state()),
-            LaunchEvent::Rejected(_) | LaunchEvent::Error(_) => {}
+            LaunchEvent::LimitsOmitted | LaunchEvent::Rejected(_) | LaunchEvent::Error(_) => {}
         }
         self.refresh();
     }

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use anyhow::bail;
 use mesos_api::v1::{AgentId, ExecutorId, FrameworkId, TaskId};
 use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
 
 use super::executor_filter::ExecutorFilter;
 use crate::api::Api;
-use crate::follow::{Follower, Piece};
+use crate::follow::{Completeness, Follower, Piece};
 use crate::output::{Stream, note, write};
 use crate::sandbox::Sandbox;
 
@@ -20,7 +21,24 @@ pub(super) struct Output {
     over: watch::Sender<bool>,
     sandbox: oneshot::Receiver<Sandbox>,
     /// `None` after a failure.
-    copying: Option<JoinHandle<anyhow::Result<ExecutorFilter>>>,
+    copying: Option<JoinHandle<anyhow::Result<Copied>>>,
+}
+
+/// The state after both streams were copied to their end.
+struct Copied {
+    filter: ExecutorFilter,
+    stdout: Completeness,
+    stderr: Completeness,
+}
+
+/// Copying failed while the task was running.
+#[derive(Debug)]
+pub(super) struct AlreadyReported;
+
+impl std::fmt::Display for AlreadyReported {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("copying has failed before")
+    }
 }
 
 impl Output {
@@ -42,8 +60,8 @@ impl Output {
             let _ = found.send(sandbox.clone());
             let out = copy(sandbox.clone(), "stdout", Stream::Out, over_receiver.clone(), |data| data);
             let err = copy(sandbox, "stderr", Stream::Err, over_receiver, |data| filter.pass(data));
-            tokio::try_join!(out, err)?;
-            Ok(filter)
+            let (stdout, stderr) = tokio::try_join!(out, err)?;
+            Ok(Copied { filter, stdout, stderr })
         });
         Self { over, sandbox, copying: Some(copying) }
     }
@@ -61,8 +79,12 @@ impl Output {
     }
 
     /// Copies the remaining output of a terminated task. `message` is that of its terminal status update.
+    ///
+    /// # Errors
+    ///
+    /// Fails unless all output was copied, with [`AlreadyReported`] if [`Self::broken`] has returned the cause.
     pub(super) async fn drain(mut self, message: &str) -> anyhow::Result<()> {
-        let Some(copying) = &mut self.copying else { return Ok(()) };
+        let Some(copying) = &mut self.copying else { bail!(AlreadyReported) };
         let exited = async {
             match (&mut self.sandbox).await {
                 Ok(sandbox) => sandbox.exited().await,
@@ -72,7 +94,10 @@ impl Output {
         // If the agent cannot be queried, copy only the output written so far.
         let _ = tokio::time::timeout(EXECUTOR_EXIT_TIMEOUT, exited).await;
         self.over.send_replace(true);
-        write(Stream::Err, copying.await??.finish(message)).await
+        let Copied { filter, stdout, stderr } = copying.await??;
+        write(Stream::Err, filter.finish(message)).await?;
+        require_complete("stdout", &stdout)?;
+        require_complete("stderr", &stderr)
     }
 }
 
@@ -90,18 +115,23 @@ async fn copy(
     stream: Stream,
     over: watch::Receiver<bool>,
     mut pass: impl FnMut(Vec<u8>) -> Vec<u8>,
-) -> anyhow::Result<()> {
-    let mut follower = Follower::start(sandbox, name, true, over).await?;
+) -> anyhow::Result<Completeness> {
+    let mut follower = Follower::start(sandbox, name, true, over).await?.persistent();
     while let Some(piece) = follower.next().await? {
         match piece {
             Piece::Data(data) => write(stream, pass(data)).await?,
             Piece::Lost(loss) => note(&loss.warning(name)),
         }
     }
-    if follower.may_have_missed_a_file() {
-        note(&format!(
-            "warning: part of {name} may be missing: the file was rotated before it could be read"
-        ));
-    }
-    Ok(())
+    follower.completeness().await
+}
+
+fn require_complete(name: &str, completeness: &Completeness) -> anyhow::Result<()> {
+    let problem = match completeness {
+        Completeness::Complete => return Ok(()),
+        Completeness::Missing(0) => format!("part of {name} was rotated or removed"),
+        Completeness::Missing(bytes) => format!("at least {bytes} bytes of {name} were rotated away"),
+        Completeness::Unknown => format!("part of {name} may have been rotated away"),
+    };
+    bail!("{problem} before being read; write such output to a file or a volume")
 }

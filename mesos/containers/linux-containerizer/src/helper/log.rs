@@ -117,6 +117,7 @@ mod tests {
             let entries = fs::read_dir(directory.path()).unwrap();
             let mut found: Vec<_> = entries.map(|entry| entry.unwrap().file_name()).collect();
             found.sort();
+            assert_eq!(found.remove(0), ".stdout.rotated");
             assert_eq!(found, names);
             for (age, name) in names.into_iter().enumerate() {
                 let mut text = String::new();
@@ -150,7 +151,8 @@ mod tests {
         let mut log = open(directory.path(), "stdout", Rotation { kept: 0, ..limited(4) }, None).unwrap();
         log.append(b"12345678").unwrap();
         assert_eq!(fs::read_to_string(directory.path().join("stdout")).unwrap(), "5678");
-        assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
+        assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2);
+        assert_eq!(fs::read_to_string(directory.path().join(".stdout.rotated")).unwrap(), "4");
     }
 
     #[test]
@@ -165,7 +167,8 @@ mod tests {
         assert_eq!((read("stdout").as_str(), read("stdout.1").as_str()), ("abc", "1234567890"));
         log.append(b"longer than the bound").unwrap();
         assert_eq!((read("stdout").as_str(), read("stdout.1").as_str()), ("d", "n the boun"));
-        assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2);
+        assert_eq!(read(".stdout.rotated"), "33");
+        assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 3);
     }
 
     #[test]
