@@ -9,9 +9,9 @@ use mesos_api::v1::image::Type;
 use serde_json::Value;
 use stout::Time;
 
-use crate::LayerId;
 use crate::fields::{self, Shape};
 use crate::name::{ImageName, Source};
+use crate::{Digest, LayerId};
 
 const DURATION: Shape = Shape::Object(&[("nanoseconds", Shape::Any)]);
 
@@ -87,6 +87,8 @@ pub fn names(images: &[Image], source: &Source) -> Result<BTreeSet<ImageName>, S
 /// An image in the store.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StoredImage {
+    /// The digest that its name stands for at its registry.
+    pub digest: Option<Digest>,
     /// The layers, from the base up.
     pub layers: Vec<LayerId>,
     /// When a container was last created from the image, or else when it was pulled.
@@ -102,6 +104,27 @@ pub struct Inventory {
     pub layers: BTreeMap<LayerId, u64>,
     /// The current uses of layers and, where known, of their images.
     pub uses: Vec<Use>,
+}
+
+impl Inventory {
+    /// Returns the names under which the store has the image `wanted`.
+    ///
+    /// A digest selects the image under any tag. A tag also selects the `TAG@DIGEST` that was used last, but
+    /// not the others, which would otherwise accumulate with each push.
+    fn names_of(&self, wanted: &ImageName) -> Vec<&ImageName> {
+        let images = self.images.iter().filter(|(name, _)| name.shares_repository(wanted));
+        if let Some(digest) = wanted.digest() {
+            let same = images.filter(|(name, image)| {
+                name.digest().or(image.digest.as_ref().map(Digest::as_str)) == Some(digest)
+            });
+            return same.map(|(name, _)| name).collect();
+        }
+        let (pinned, plain): (Vec<_>, Vec<_>) = images
+            .filter(|(name, _)| name.tag() == wanted.tag())
+            .partition(|(name, _)| name.digest().is_some());
+        let latest = pinned.into_iter().max_by_key(|(_, image)| image.last_used);
+        plain.into_iter().chain(latest).map(|(name, _)| name).collect()
+    }
 }
 
 /// A use of a set of layers by a container or pull.
@@ -147,6 +170,7 @@ pub struct Plan {
 /// recently used order only until that many bytes are freed.
 pub fn plan(inventory: &Inventory, excluded: &BTreeSet<ImageName>, wanted: Option<u64>) -> Plan {
     let bytes = |layer: &LayerId| inventory.layers.get(layer).copied().unwrap_or(0);
+    let excluded: BTreeSet<_> = excluded.iter().flat_map(|name| inventory.names_of(name)).collect();
     let mut keepers: BTreeMap<&LayerId, BTreeSet<KeepReason>> = BTreeMap::new();
     for used in &inventory.uses {
         for layer in &used.layers {

@@ -30,6 +30,13 @@ impl LayerId {
         Self(hex(&Sha256::digest(format!("sha256:{} {content}", self.0))))
     }
 
+    /// Returns the ID of this layer when it is unpacked in a user namespace. The owners of its files depend on
+    /// the namespace's ID mapping, so each mapping has its own copy.
+    #[must_use]
+    pub fn under(&self, id_mapping: &str) -> Self {
+        Self(hex(&Sha256::digest(format!("{id_mapping}\n{}", self.0))))
+    }
+
     /// Returns the ID as 64 hexadecimal digits, which is safe to use as a directory name.
     pub fn as_str(&self) -> &str {
         &self.0

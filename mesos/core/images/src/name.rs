@@ -163,6 +163,11 @@ impl ImageName {
         &self.repository
     }
 
+    /// Returns whether both names have the same registry and repository.
+    pub fn shares_repository(&self, other: &Self) -> bool {
+        self.registry == other.registry && self.repository == other.repository
+    }
+
     /// Returns the tag, which is `None` only if there is a digest.
     pub fn tag(&self) -> Option<&str> {
         self.tag.as_deref()

@@ -19,7 +19,7 @@ fn layers(numbers: &[u8]) -> Vec<LayerId> {
 fn inventory(images: &[(&str, &[u8], u64)], uses: Vec<Use>) -> Inventory {
     let image = |(text, numbers, secs): &(&str, &[u8], u64)| {
         let last_used = Time::EPOCH + Duration::from_secs(*secs);
-        (name(text), StoredImage { layers: layers(numbers), last_used })
+        (name(text), StoredImage { digest: None, layers: layers(numbers), last_used })
     };
     let sizes = (1..=8).map(|number| (layer(number), 1 << (number - 1)));
     Inventory { images: images.iter().map(image).collect(), layers: sizes.collect(), uses }
@@ -55,6 +55,28 @@ fn containers_keep_their_image_and_its_layers() {
     let containers = [KeepReason::Container("c1".into()), KeepReason::Container("c2".into())];
     let kept = [(name("c"), 248, [KeepReason::Excluded].into()), (name("a"), 3, containers.into())];
     assert_eq!(plan.kept, kept);
+}
+
+#[test]
+fn exclusion_holds_under_the_other_names_of_an_image() {
+    let [old, new] = [b"old", b"new"].map(|text| Digest::of(text));
+    let names =
+        ["a:1".into(), format!("a:1@{old}"), format!("a:1@{new}"), format!("a@{new}"), format!("b:1@{new}")];
+    let images: Vec<_> =
+        names.iter().zip(0..).map(|(name, secs)| (name.as_str(), &[1u8][..], secs)).collect();
+    let mut all = inventory(&images, Vec::new());
+    all.images.get_mut(&name("a:1")).unwrap().digest = Some(old.clone());
+    for (excluded, expected) in [
+        ("a:1".to_owned(), &[0, 2][..]),
+        ("a:2".to_owned(), &[]),
+        ("b:1".to_owned(), &[4]),
+        (format!("a@{old}"), &[0, 1]),
+        (format!("a:2@{new}"), &[2, 3]),
+    ] {
+        let kept = plan(&all, &[name(&excluded)].into(), None).kept.into_iter().map(|(name, ..)| name);
+        let expected: Vec<_> = expected.iter().map(|index: &usize| name(&names[*index])).collect();
+        assert_eq!(kept.collect::<Vec<_>>(), expected, "{excluded}");
+    }
 }
 
 #[test]
