@@ -5,9 +5,9 @@ use std::path::PathBuf;
 
 use libprocess::FutureError;
 use mesos_api::v1;
-use mesos_provisioner::{Provisioner, RuntimeConfig};
+use mesos_provisioner::{Provisioner, Puller, RuntimeConfig};
 
-use crate::{ContainerClass, ContainerConfig, ContainerError};
+use crate::{ContainerClass, ContainerConfig, ContainerError, Helper, PULL};
 
 /// The images of a container, each with the index of its volume, or `None` for the root filesystem.
 pub(crate) type ImageRequests = Vec<(Option<usize>, v1::Image)>;
@@ -18,6 +18,13 @@ pub(crate) struct Images {
     pub(crate) rootfs: Option<PathBuf>,
     pub(crate) runtime: Option<RuntimeConfig>,
     pub(crate) volumes: BTreeMap<usize, PathBuf>,
+}
+
+/// Returns the command that pulls images. The helper program also serves as the puller.
+#[must_use]
+pub fn puller(helper: &Helper) -> Puller {
+    let arguments = helper.arguments.iter().cloned().chain([PULL.to_owned()]).collect();
+    Puller { program: helper.program.clone(), arguments }
 }
 
 pub(crate) fn wanted(config: &ContainerConfig) -> ImageRequests {

@@ -42,6 +42,7 @@
 mod attributes;
 mod backend;
 mod containers;
+mod credential_helper;
 mod error;
 mod mounts;
 mod options;
@@ -54,6 +55,7 @@ mod store;
 mod unpack;
 
 pub use backend::Backend;
+pub use credential_helper::HelperRunner;
 pub use error::{ProvisionError, StartError};
 pub use mesos_images::runtime::NoCommand;
 pub use mesos_images::{ImageSummary, Prune, PruneReport, RuntimeConfig, Source};

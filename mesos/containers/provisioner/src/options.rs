@@ -1,12 +1,15 @@
 //! Configuration of the provisioner.
 
+use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
+use std::process::Command;
 use std::time::Duration;
 
 use mesos_images::gc::GcConfig;
 use mesos_images::{Credentials, Registries, Source};
+use mesos_linux::user_namespace::IdMapping;
 
-use crate::Backend;
+use crate::{Backend, HelperRunner};
 
 /// The program that pulls images. It must call [`pull_main`](crate::pull_main).
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,6 +23,17 @@ pub struct Puller {
 impl Default for Puller {
     fn default() -> Self {
         Self { program: PathBuf::from("/proc/self/exe"), arguments: vec!["image-pull".to_owned()] }
+    }
+}
+
+impl Puller {
+    pub(crate) fn command(&self) -> Command {
+        let mut command = Command::new(&self.program);
+        if let Some(name) = std::env::args_os().next() {
+            command.arg0(name);
+        }
+        command.args(&self.arguments);
+        command
     }
 }
 
@@ -44,7 +58,7 @@ impl Default for Limits {
 }
 
 /// Settings that apply to all images on an agent.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone)]
 pub struct Options {
     /// `--docker_store_dir`: the directory that stores images and layers.
     pub store_dir: PathBuf,
@@ -66,6 +80,11 @@ pub struct Options {
     pub limits: Limits,
     /// The program that pulls images.
     pub puller: Puller,
+    /// The process that runs credential helpers. If unset, this one does.
+    pub helper_runner: Option<HelperRunner>,
+    /// The ID mapping of this process, if it is in a user namespace. It determines the owners of unpacked files,
+    /// so an image that was stored under another mapping is pulled again.
+    pub id_mapping: Option<String>,
 }
 
 impl Options {
@@ -82,6 +101,8 @@ impl Options {
             stall_timeout: Duration::from_secs(60),
             limits: Limits::default(),
             puller: Puller::default(),
+            helper_runner: None,
+            id_mapping: IdMapping::current().map(|mapping| mapping.to_string()),
         }
     }
 }

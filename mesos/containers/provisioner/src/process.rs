@@ -67,6 +67,8 @@ struct State {
 /// A pending request for a root file system.
 struct RootfsRequest {
     container: Container,
+    /// Whether a stored image will do without a request to its registry.
+    accepts_stored: bool,
     promise: Promise<Provisioned>,
 }
 
@@ -88,7 +90,7 @@ impl ProvisionerProcess {
             move |cause| StartError { directory, cause }
         };
         let (store, lock) = Store::open(&options.store_dir).map_err(failed(&options.store_dir))?;
-        let contents = store.recover().map_err(failed(&options.store_dir))?;
+        let contents = store.recover(options.id_mapping.as_deref()).map_err(failed(&options.store_dir))?;
         let directories =
             Containers::open(&options.provisioner_dir).map_err(failed(&options.provisioner_dir))?;
         let backend = match options.backend {
@@ -141,32 +143,45 @@ impl ProvisionerProcess {
         }
         state.busy += 1;
         let (promise, provisioned) = Promise::pair();
-        let request = RootfsRequest { container, promise };
-        let key = PullKey { name, credentials, rules };
-        if !image.cached.unwrap_or(true) {
-            self.pull(cx, key, request);
-        } else if self.contents.images.get(&key.name).is_some_and(|record| self.can_serve(&key, record)) {
+        let request = RootfsRequest { container, accepts_stored: image.cached.unwrap_or(true), promise };
+        self.obtain(cx, PullKey { name, credentials, rules }, request);
+        provisioned
+    }
+
+    /// Finds the image for a request in the store, or else pulls it.
+    fn obtain(&mut self, cx: &mut Context<Self>, key: PullKey, request: RootfsRequest) {
+        // Layers cannot be acquired during a prune.
+        if self.retiring {
+            return self.waiting.push(Box::new(move |p, cx| p.obtain(cx, key, request)));
+        }
+        let Some(request) = self.unless_destroyed(cx, request) else { return };
+        let is_usable = |record: &&Record| {
+            request.accepts_stored
+                && record.id_mapping == self.options.id_mapping
+                && self.can_serve(&key, record)
+        };
+        let has_digest = |record: &&Record| {
+            record.name.shares_repository(&key.name)
+                && record.name_digest.as_ref().is_some_and(|own| Some(own.as_str()) == key.name.digest())
+        };
+        let images = &self.contents.images;
+        if images.get(&key.name).is_some_and(|record| is_usable(&record)) {
             self.serve(cx, key, request);
-        } else if let Some(record) = self.tagged_image(&key) {
+        } else if let Some(record) = images.values().filter(has_digest).find(is_usable).cloned() {
             self.copy_record(cx, key, request, record);
         } else {
             self.pull(cx, key, request);
         }
-        provisioned
     }
 
-    /// Returns a stored image whose tag stands for the digest in the requested name.
-    fn tagged_image(&self, key: &PullKey) -> Option<Record> {
-        let name = &key.name;
-        // Layers cannot be acquired during a prune.
-        let digest = name.digest().filter(|_| !self.retiring)?;
-        let is_same = |record: &&Record| {
-            record.name_digest.as_ref().is_some_and(|own| own.as_str() == digest)
-                && record.name.registry() == name.registry()
-                && record.name.repository() == name.repository()
-                && self.can_serve(key, record)
-        };
-        self.contents.images.values().find(is_same).cloned()
+    /// Fails a request if its container is being destroyed, and returns it otherwise.
+    fn unless_destroyed(&mut self, cx: &mut Context<Self>, request: RootfsRequest) -> Option<RootfsRequest> {
+        if self.containers.get(&request.container).is_some_and(|state| state.destroying.is_none()) {
+            return Some(request);
+        }
+        request.promise.fail(ProvisionError::Destroyed(request.container.to_string()));
+        self.finish_operation(cx, &request.container);
+        None
     }
 
     pub(crate) fn digest_of(&self, id: &ContainerId) -> Option<String> {
@@ -197,12 +212,9 @@ impl ProvisionerProcess {
         if self.retiring {
             return self.waiting.push(Box::new(move |p, cx| p.serve(cx, key, request)));
         }
-        let logins = self.own_logins(&key);
+        let Some(request) = self.unless_destroyed(cx, request) else { return };
+        let logins = self.logins(&key);
         let Some(state) = self.containers.get_mut(&request.container) else { return };
-        if state.destroying.is_some() {
-            request.promise.fail(ProvisionError::Destroyed(request.container.to_string()));
-            return self.finish_operation(cx, &request.container);
-        }
         let now = cx.now().as_secs_f64();
         let is_usable = |record: &&mut Record| access::is_held(record, &logins);
         let Some(record) = self.contents.images.get_mut(&key.name).filter(is_usable) else {
@@ -238,12 +250,8 @@ impl ProvisionerProcess {
         request: RootfsRequest,
         made: Result<Provisioned, ProvisionError>,
     ) {
-        let destroyed =
-            self.containers.get(&request.container).is_none_or(|state| state.destroying.is_some());
+        let Some(request) = self.unless_destroyed(cx, request) else { return };
         match made {
-            Ok(_) if destroyed => {
-                request.promise.fail(ProvisionError::Destroyed(request.container.to_string()))
-            }
             Ok(provisioned) => request.promise.set(provisioned),
             Err(error) => request.promise.fail(error),
         }

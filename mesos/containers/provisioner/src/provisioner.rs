@@ -50,14 +50,16 @@ impl Provisioner {
 
     /// Creates a root file system from `image` for a container, which can have several. The image is pulled
     /// if it is not stored or if `cached` is false. Concurrent requests for the same image share one pull.
+    ///
+    /// An image that needed the credentials in `image` is private: the store serves it only to requests with a
+    /// login that the registry has accepted for it.
     pub fn provision(&self, container: &ContainerId, image: Image) -> Future<Provisioned> {
         let container = container.clone();
         self.pid.ask_future(move |p, cx| p.provision(cx, &container, &image, Rules::Mesos))
     }
 
     /// Like [`provision`](Self::provision), for a container with [`ProcessOptions`](mesos_api::oci::ProcessOptions).
-    /// An image that its credentials pull is private: the store serves it only to requests with a login that the
-    /// registry has accepted for it.
+    /// It pulls an image again if the store lacks a part of its configuration.
     pub fn provision_oci(&self, container: &ContainerId, image: Image) -> Future<Provisioned> {
         let container = container.clone();
         self.pid.ask_future(move |p, cx| p.provision(cx, &container, &image, Rules::Oci))

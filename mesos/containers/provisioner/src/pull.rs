@@ -6,24 +6,26 @@
 //!
 //! 1. The agent sends a [`Request`].
 //! 2. The puller resolves the image and reports its layers with [`PullerMessage::Layers`].
-//! 3. The agent protects those layers from removal and responds with `go`.
+//! 3. The agent protects those layers from removal and responds with [`Go`].
 //! 4. The puller fetches the missing layers, reports its [`Progress`], and sends
 //!    [`PullerMessage::Image`] or [`PullerMessage::Failed`].
 //!
-//! The puller exits when the agent closes the pipe or exits.
+//! Whenever the puller needs the login of a credential helper, it sends [`PullerMessage::Helper`] and the agent
+//! responds with the outcome. The puller exits when the agent closes the pipe or exits.
 
+mod agent;
 mod download;
 mod files;
 mod local;
 mod registry;
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::ffi::OsString;
-use std::io::{self, BufRead, Write};
+use std::io;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::sync::{Arc, mpsc};
-use std::thread;
+use std::sync::Arc;
 use std::time::Duration;
 
 use mesos_images::{Digest, Endpoint, ImageName, Layer, LayerId, Login, Platform, RuntimeConfig};
@@ -32,13 +34,24 @@ use nix::sys::stat::{Mode, umask};
 use serde::{Deserialize, Serialize};
 use stout::error::chain;
 
+use crate::credential_helper::Call;
 use crate::store::{Staging, Store};
 use crate::unpack::{Budget, UnpackError, unpack};
+use agent::Agent;
 use files::{LocalError, Section};
 use registry::{Resolved, ServerErrors};
 
-/// The line that the agent sends once the layers are protected from removal.
-pub(crate) const GO: &str = "go";
+/// The first line that the puller program reads.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Duty {
+    Pull(Box<Request>),
+    /// Respond to each [`Call`] with its outcome, as a [`HelperRunner`](crate::HelperRunner).
+    RunHelpers,
+}
+
+/// What the agent sends once the layers are protected from removal.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Go;
 
 /// The agent's request to pull an image.
 #[derive(Debug, Serialize, Deserialize)]
@@ -52,17 +65,24 @@ pub(crate) struct Request {
     pub(crate) budget: Budget,
     pub(crate) downloads_max: usize,
     pub(crate) memory_max: u64,
+    pub(crate) id_mapping: Option<String>,
     /// The stored image with this name.
-    #[serde(default)]
     pub(crate) stored: Option<Pulled>,
-    /// Stored layers that must be fetched all the same, because naming a private layer is no proof of access to it.
-    #[serde(default)]
-    pub(crate) withheld: BTreeSet<LayerId>,
+    /// The stored layers that need not be fetched. Naming any other is no proof of access to it.
+    pub(crate) reusable: BTreeSet<LayerId>,
+    /// The digests of the logins that the task has brought.
+    pub(crate) own_logins: Vec<Digest>,
 }
 
 impl Request {
     fn can_reuse(&self, store: &Store, layer: &LayerId) -> bool {
-        store.has(layer) && !self.withheld.contains(layer)
+        self.reusable.contains(layer) && store.has(layer)
+    }
+
+    /// Returns the name under which a blob is downloaded. Only a pull with the same logins can resume it.
+    fn download_name(&self, blob: &Digest) -> Digest {
+        let salted = |name: Digest, login| Digest::of(format!("{login} {name}").as_bytes());
+        self.own_logins.iter().fold(blob.clone(), salted)
     }
 }
 
@@ -86,6 +106,7 @@ pub(crate) enum Origin {
 pub(crate) enum PullerMessage {
     /// The image's layers.
     Layers(Vec<LayerId>),
+    Helper(Call),
     Progress(Progress),
     /// The whole image is in the store.
     Image(Box<Pulled>),
@@ -135,8 +156,6 @@ enum PullError {
     Local(#[from] LocalError),
     #[error(transparent)]
     Report(io::Error),
-    #[error("the agent canceled the pull")]
-    Canceled,
     #[error("failed to {operation}")]
     File { operation: &'static str, source: io::Error },
     #[error("the download task failed")]
@@ -161,55 +180,59 @@ impl PullError {
 /// Entry point of the puller program named by [`Options::puller`](crate::Options::puller). Takes no
 /// arguments.
 pub fn pull_main(_arguments: Vec<OsString>) -> ExitCode {
-    let pulled = begin().map_err(PullError::Start).and_then(|(request, agent)| pull(&request, &agent));
+    let duty = Agent::connect().and_then(|agent| Ok((agent.receive::<Duty>()?, agent)));
+    let pulled = match duty {
+        Ok((Duty::Pull(request), agent)) => pull(&request, &agent),
+        Ok((Duty::RunHelpers, agent)) => {
+            // The agent reports the end of this process at its next call.
+            let Err(_) = run_helpers(&agent);
+            return ExitCode::FAILURE;
+        }
+        Err(error) => Err(PullError::Start(error)),
+    };
     let (message, result) = match pulled {
         Ok(image) => (PullerMessage::Image(Box::new(image)), ExitCode::SUCCESS),
         Err(error) => (PullerMessage::Failed(chain(&error)), ExitCode::FAILURE),
     };
     // If the agent is gone, it later finds the layers without an image record and pulls again.
-    let _ = send_message(&message);
+    let _ = agent::send(&message);
     result
 }
 
-/// Reads the request and applies its limits. Later lines from the agent arrive on the returned channel.
-fn begin() -> io::Result<(Request, mpsc::Receiver<String>)> {
-    let mut line = String::new();
-    io::stdin().lock().read_line(&mut line)?;
-    let request: Request = serde_json::from_str(&line)?;
+fn run_helpers(agent: &Agent) -> io::Result<Infallible> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    loop {
+        agent::send(&runtime.block_on(agent.receive::<Call>()?.run()))?;
+    }
+}
+
+fn apply_limits(request: &Request) -> io::Result<()> {
     // Limit the memory that a registry can make this process allocate.
     setrlimit(Resource::RLIMIT_DATA, request.memory_max, request.memory_max)?;
     setrlimit(Resource::RLIMIT_CORE, 0, 0)?;
     // Images specify the modes of their files.
     umask(Mode::empty());
-    let (sender, agent) = mpsc::channel();
-    thread::Builder::new().stack_size(256 * 1024).spawn(move || {
-        for line in io::stdin().lock().lines().map_while(Result::ok) {
-            let _ = sender.send(line);
-        }
-        // The agent closed stdin, so the pull is canceled.
-        std::process::exit(1);
-    })?;
-    Ok((request, agent))
+    Ok(())
 }
 
-fn send_message(message: &PullerMessage) -> io::Result<()> {
+/// Encodes a message between the agent and the puller.
+pub(crate) fn line_of(message: &impl Serialize) -> io::Result<Vec<u8>> {
     let mut line = serde_json::to_vec(message)?;
     line.push(b'\n');
-    let mut stdout = io::stdout().lock();
-    stdout.write_all(&line)?;
-    stdout.flush()
+    Ok(line)
 }
 
-fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, PullError> {
+fn pull(request: &Request, agent: &Agent) -> Result<Pulled, PullError> {
+    apply_limits(request).map_err(PullError::Start)?;
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(request.downloads_max.clamp(1, 8))
         .enable_all()
         .build()
         .map_err(PullError::Start)?;
     let store = Store::at(&request.store);
-    let (image, archives, login) = match &request.origin {
+    let (mut image, archives, login) = match &request.origin {
         Origin::Registry(servers) => {
-            let (resolved, servers) = runtime.block_on(registry::find(request, servers))?;
+            let (resolved, servers) = runtime.block_on(registry::find(request, servers, agent))?;
             let login = servers.first().and_then(registry::Server::login).map(login_digest);
             match resolved {
                 Resolved::Image(image) => (image, Archives::Remote(servers), login),
@@ -224,6 +247,9 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Pul
             (found.0, Archives::Local(found.1), None)
         }
     };
+    if let Some(mapping) = &request.id_mapping {
+        image.layers.iter_mut().for_each(|layer| layer.id = layer.id.under(mapping));
+    }
     let ids: Vec<LayerId> = image.layers.iter().map(|layer| layer.id.clone()).collect();
     protect(ids.clone(), agent)?;
 
@@ -253,9 +279,8 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Pul
 }
 
 /// Waits until the agent protects the layers from removal.
-fn protect(layers: Vec<LayerId>, agent: &mpsc::Receiver<String>) -> Result<(), PullError> {
-    send_message(&PullerMessage::Layers(layers)).map_err(PullError::Report)?;
-    if agent.recv().is_ok_and(|line| line == GO) { Ok(()) } else { Err(PullError::Canceled) }
+fn protect(layers: Vec<LayerId>, agent: &Agent) -> Result<(), PullError> {
+    agent.ask(&PullerMessage::Layers(layers)).map(|Go| ()).map_err(PullError::Report)
 }
 
 /// Identifies a login without revealing it.
@@ -300,7 +325,7 @@ fn has_digest(bytes: &[u8], digest: &Digest) -> bool {
 }
 
 /// Truncates untrusted text and strips its control characters for use in a message.
-fn sanitize(text: &str) -> String {
+pub(crate) fn sanitize(text: &str) -> String {
     const LENGTH_MAX: usize = 500;
     let text = text.trim();
     let cut: String = text.chars().filter(|c| !c.is_control() || *c == '\n').take(LENGTH_MAX).collect();

@@ -8,8 +8,8 @@ use mesos_images::LayerId;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, Command};
 
-use crate::Puller;
-use crate::pull::{GO, Progress, Pulled, PullerMessage, Request};
+use crate::Options;
+use crate::pull::{Duty, Go, Progress, Pulled, PullerMessage, Request, line_of};
 
 /// Maximum length of a line from the puller. The image configuration is the largest part.
 const LINE_LENGTH_MAX: u64 = 16 << 20;
@@ -27,7 +27,7 @@ pub(crate) enum PullerError {
     #[error("failed to start {}", program.display())]
     Start { program: PathBuf, source: io::Error },
     #[error(transparent)]
-    Request(serde_json::Error),
+    Request(io::Error),
     #[error("invalid message from the puller process")]
     Message(#[source] serde_json::Error),
     /// The failure that the puller reported.
@@ -44,28 +44,23 @@ pub(crate) enum PullerError {
 /// Pulls an image in a child process. `admit` protects the layers from removal, and is awaited without a
 /// timeout. Dropping the future kills the process.
 pub(crate) async fn pull<F>(
-    puller: &Puller,
-    request: &Request,
+    options: &Options,
+    request: Request,
     admit: impl FnOnce(Vec<LayerId>) -> F,
     report: impl Fn(Progress),
 ) -> Result<Pulled, PullerError>
 where
     F: Future<Output = bool>,
 {
-    let failed = |source| PullerError::Start { program: puller.program.clone(), source };
-    let mut command = Command::new(&puller.program);
-    if let Some(name) = std::env::args_os().next() {
-        command.arg0(name);
-    }
-    let mut child = command
-        .args(&puller.arguments)
+    let failed = |source| PullerError::Start { program: options.puller.program.clone(), source };
+    let mut child = Command::from(options.puller.command())
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .kill_on_drop(true)
         .spawn()
         .map_err(failed)?;
-    if let Some(pulled) = run_protocol(&mut child, request, admit, report).await? {
+    if let Some(pulled) = run_protocol(&mut child, options, request, admit, report).await? {
         return Ok(pulled);
     }
     let mut stderr_output = Vec::new();
@@ -74,7 +69,7 @@ where
     }
     let stderr_output = String::from_utf8_lossy(&stderr_output).trim().to_owned();
     if stderr_output.contains("memory allocation") {
-        return Err(PullerError::OutOfMemory(request.memory_max));
+        return Err(PullerError::OutOfMemory(options.limits.memory_max));
     }
     let status = child.wait().await.map_or_else(|error| error.to_string(), |status| status.to_string());
     Err(PullerError::Exited { status, stderr: stderr_output })
@@ -83,7 +78,8 @@ where
 /// Runs the protocol with the puller. Returns `None` if the puller exited without reporting a result.
 async fn run_protocol<F>(
     child: &mut Child,
-    request: &Request,
+    options: &Options,
+    request: Request,
     admit: impl FnOnce(Vec<LayerId>) -> F,
     report: impl Fn(Progress),
 ) -> Result<Option<Pulled>, PullerError>
@@ -91,8 +87,7 @@ where
     F: Future<Output = bool>,
 {
     let (Some(mut stdin), Some(stdout)) = (child.stdin.take(), child.stdout.take()) else { return Ok(None) };
-    let mut line = serde_json::to_vec(request).map_err(PullerError::Request)?;
-    line.push(b'\n');
+    let line = line_of(&Duty::Pull(Box::new(request))).map_err(PullerError::Request)?;
     // If the puller has exited, the read below detects it.
     let _ = stdin.write_all(&line).await;
     let (mut stdout, mut admit) = (BufReader::new(stdout), Some(admit));
@@ -112,7 +107,14 @@ where
                 {
                     return Err(PullerError::Canceled);
                 }
-                let _ = stdin.write_all(format!("{GO}\n").as_bytes()).await;
+                let _ = stdin.write_all(&line_of(&Go).map_err(PullerError::Request)?).await;
+            }
+            PullerMessage::Helper(call) => {
+                let outcome = match &options.helper_runner {
+                    Some(runner) => runner.run(call).await,
+                    None => call.run().await,
+                };
+                let _ = stdin.write_all(&line_of(&outcome).map_err(PullerError::Request)?).await;
             }
         }
     }

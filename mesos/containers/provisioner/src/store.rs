@@ -3,7 +3,7 @@
 //! | Path under `--docker_store_dir` | Contents |
 //! |---|---|
 //! | `lock` | The lock file, held by the agent that uses the store |
-//! | `images/<digest of the name>` | An image's name, layers and runtime configuration; the mtime is its last use |
+//! | `images/<digest of the name>` | An image's [`Record`]; the mtime is its last use |
 //! | `layers/<id>/rootfs` | A layer's files |
 //! | `layers/<id>/bytes` | Their total size in bytes |
 //! | `staging/<id>/` | The working directory of a pull |
@@ -23,10 +23,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use mesos_images::{Digest, ImageName, LayerId, RuntimeConfig};
+use mesos_linux::user_namespace::Ids;
 use nix::fcntl::{Flock, FlockArg};
 use serde::{Deserialize, Serialize};
 use stout::Time;
-use tracing::warn;
+use tracing::{info, warn};
 use uuid::Uuid;
 
 /// Maximum size of an image record.
@@ -50,6 +51,9 @@ pub(crate) struct Record {
     /// The digests of the logins that may use a private image. Any task may use an image without them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) holders: Vec<Digest>,
+    /// The ID mapping of the user namespace in which its layers were unpacked. Releases up to 0.1.3 recorded none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) id_mapping: Option<String>,
     /// Seconds since the Unix epoch.
     pub(crate) pulled: f64,
     #[serde(skip)]
@@ -170,8 +174,9 @@ impl Store {
         Ok(Staging::of(self, path))
     }
 
-    /// Cleans up after a crash and loads the store's contents. Images with a missing layer are discarded.
-    pub(crate) fn recover(&self) -> io::Result<Contents> {
+    /// Cleans up after a crash and loads the store's contents. Images with a missing layer or another ID
+    /// mapping are discarded.
+    pub(crate) fn recover(&self, id_mapping: Option<&str>) -> io::Result<Contents> {
         for entry in fs::read_dir(self.path.join("staging"))? {
             Staging::of(self, entry?.path()).clean();
         }
@@ -189,6 +194,10 @@ impl Store {
             let path = entry?.path();
             let text = stout::fs::read_text(&path, RECORD_SIZE_MAX).ok();
             match text.and_then(|text| serde_json::from_str::<Record>(&text).ok()) {
+                Some(Record { name, id_mapping: Some(other), .. }) if Some(other.as_str()) != id_mapping => {
+                    info!(image = %name, "discarding an image that was unpacked under another ID mapping");
+                    stout::fs::remove_file(&path)?;
+                }
                 // A record under a different file name is left over from an interrupted write.
                 Some(record)
                     if path == self.image(&record.name)
@@ -230,8 +239,16 @@ impl Store {
     /// Deletes the layers in the `gc` directory. This is the second phase of removal.
     pub(crate) fn sweep(&self) {
         for entry in fs::read_dir(self.path.join("gc")).into_iter().flatten().flatten() {
-            if let Err(error) = stout::fs::remove_dir(entry.path()) {
-                warn!(%error, "failed to delete an unused layer");
+            match stout::fs::remove_dir(entry.path()) {
+                Ok(()) => {}
+                // Only the host's root can empty the directories of subordinate IDs that the user has lost.
+                Err(error)
+                    if error.kind() == io::ErrorKind::PermissionDenied && Ids::current() != Ids::Host =>
+                {
+                    remove_permitted_entries(&entry.path());
+                    info!(%error, "keeping the files of an unused layer that only root can delete");
+                }
+                Err(error) => warn!(%error, "failed to delete an unused layer"),
             }
         }
     }
@@ -351,6 +368,25 @@ pub(crate) fn private_directory(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
+/// Removes as much of a directory's contents as this user may.
+fn remove_permitted_entries(directory: &Path) {
+    let mut directories = vec![directory.to_owned()];
+    let mut visited = Vec::new();
+    while let Some(directory) = directories.pop() {
+        for entry in fs::read_dir(&directory).into_iter().flatten().flatten() {
+            if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+                directories.push(entry.path());
+            } else {
+                let _ = fs::remove_file(entry.path());
+            }
+        }
+        visited.push(directory);
+    }
+    for directory in visited.iter().rev() {
+        let _ = fs::remove_dir(directory);
+    }
+}
+
 /// Returns the total size of the `wanted` layers, counting each once.
 pub(crate) fn bytes_of<'a>(
     layers: &BTreeMap<LayerId, u64>,
@@ -367,6 +403,7 @@ mod tests {
     fn record(name: &str, layers: &[LayerId]) -> Record {
         Record {
             holders: Vec::new(),
+            id_mapping: None,
             name: ImageName::parse(name, &Default::default()).unwrap(),
             digest: None,
             name_digest: None,
@@ -406,7 +443,7 @@ mod tests {
         fs::write(store.path().join("images/.a.1.0.tmp"), unfinished).unwrap();
         drop(lock);
         let (store, _lock) = Store::open(store.path()).unwrap();
-        let contents = store.recover().unwrap();
+        let contents = store.recover(None).unwrap();
         assert_eq!(
             contents.images.into_values().collect::<Vec<_>>(),
             [record("a", std::slice::from_ref(&one))]
@@ -426,12 +463,12 @@ mod tests {
         store.put_image(&newer).unwrap();
         store.put_image(&older).unwrap();
         store.record_use(&Record { last_used: 7.0, ..older.clone() }).unwrap();
-        let found = &store.recover().unwrap().images[&newer.name];
+        let found = &store.recover(None).unwrap().images[&newer.name];
         assert_eq!((&found.layers, found.last_used), (&newer.layers, 7.0));
 
         store.retire(&[newer.name], &[]).unwrap();
         assert!(store.record_use(&older).is_err());
-        assert!(store.recover().unwrap().images.is_empty());
+        assert!(store.recover(None).unwrap().images.is_empty());
     }
 
     #[test]
@@ -445,7 +482,7 @@ mod tests {
         assert!(!store.has(&layer(1)));
         assert_eq!(fs::read_dir(store.path().join("gc")).unwrap().count(), 1);
         // Simulate the agent being killed here.
-        let contents = store.recover().unwrap();
+        let contents = store.recover(None).unwrap();
         assert!(contents.images.is_empty() && contents.layers.is_empty());
         assert_eq!(fs::read_dir(store.path().join("gc")).unwrap().count(), 0);
     }
@@ -458,7 +495,7 @@ mod tests {
         let staging = store.stage().unwrap();
         fs::write(staging.blob(&digest).unwrap(), "who").unwrap();
         // Simulate the agent being killed here.
-        store.recover().unwrap();
+        store.recover(None).unwrap();
         let staging = store.stage().unwrap();
         assert_eq!(fs::read_to_string(staging.blob(&digest).unwrap()).unwrap(), "who");
         staging.clean();

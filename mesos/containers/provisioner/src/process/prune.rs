@@ -76,9 +76,24 @@ impl ProvisionerProcess {
         pruned
     }
 
+    /// Removes the layers of earlier ID mappings, unless a container uses them. No image has them, and a user's
+    /// cache is rarely pruned.
+    pub(super) fn remove_layers_of_other_mappings(&mut self, cx: &mut Context<Self>) -> Future<()> {
+        let has_any = || !plan(&self.inventory(), &BTreeSet::new(), Some(0)).layers.is_empty();
+        if self.options.id_mapping.is_none() || !has_any() {
+            return Future::ready(());
+        }
+        let (promise, removed) = Promise::pair();
+        let pruned = self.prune(cx, Prune { wanted: Some(0), ..Prune::default() });
+        // `prune` logs a failure, which must not stop the agent.
+        cx.run(async move { drop(pruned.await) }, move |_, _, ()| promise.set(()));
+        removed
+    }
+
     fn inventory(&self) -> Inventory {
         let images = self.contents.images.iter().map(|(name, record)| {
-            (name.clone(), StoredImage { layers: record.layers.clone(), last_used: record.last_used() })
+            let (digest, layers) = (record.name_digest.clone(), record.layers.clone());
+            (name.clone(), StoredImage { digest, layers, last_used: record.last_used() })
         });
         let mut uses = Vec::new();
         for (container, state) in &self.containers {

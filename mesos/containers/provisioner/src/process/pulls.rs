@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use libprocess::{Context, Future, Promise};
-use mesos_images::{Credentials, Digest, ImageName, LayerId, Platform, Source};
+use mesos_images::{Credentials, ImageName, LayerId, Platform, Source};
 use tokio::sync::oneshot;
 use tracing::{info, warn};
 
@@ -67,8 +67,8 @@ impl ProvisionerProcess {
     ) {
         let Some((number, _)) = self.join_pull(&key, waiter) else { return };
         self.keep_layers(&key, &record.layers);
-        let holders = record.holders.clone();
-        self.store_record(cx, key, number, as_pulled(record), holders);
+        let login = self.own_logins(&key).into_iter().find(|login| record.holders.contains(login));
+        self.store_record(cx, key, number, Pulled { login, ..as_pulled(record) });
     }
 
     /// Protects the layers of a stored image from pruning while a pull relies on them.
@@ -86,9 +86,13 @@ impl ProvisionerProcess {
         let (options, store, node) = (self.options.clone(), self.store.clone(), cx.node().clone());
         let (pid, own_key) = (cx.pid(), key.clone());
         let origin = self.origin(&key);
-        let withheld = self.withheld_layers(&key);
+        let (reusable, own_logins) = (self.reusable_layers(&key), self.own_logins(&key));
         // Layers cannot be acquired during a prune.
-        let is_reusable = |record: &&Record| !self.retiring && record.runtime.stop_signal.is_some();
+        let is_reusable = |record: &&Record| {
+            !self.retiring
+                && record.runtime.stop_signal.is_some()
+                && record.id_mapping == self.options.id_mapping
+        };
         let stored = self.contents.images.get(&key.name).filter(is_reusable).cloned().map(as_pulled);
         if let Some(stored) = &stored {
             self.keep_layers(&key, &stored.layers);
@@ -108,8 +112,10 @@ impl ProvisionerProcess {
                 budget: Budget::new(limits.entries_max, limits.bytes_max),
                 downloads_max: limits.downloads_max,
                 memory_max: limits.memory_max,
+                id_mapping: options.id_mapping.clone(),
                 stored,
-                withheld,
+                reusable,
+                own_logins,
             };
             let (reported_to, reported_key) = (pid.clone(), own_key.clone());
             let report = move |progress| {
@@ -121,7 +127,7 @@ impl ProvisionerProcess {
                 admitted.await.unwrap_or(false)
             };
             let pulled = tokio::select! {
-                pulled = puller::pull(&options.puller, &request, admit, report) => pulled,
+                pulled = puller::pull(&options, request, admit, report) => pulled,
                 _ = canceled => Err(PullerError::Canceled),
             };
             let _ = node.run_blocking(move || staging.clean()).await;
@@ -188,7 +194,14 @@ impl ProvisionerProcess {
                 let Some(pull) = self.take_pull(&key, number) else { return };
                 warn!(image = %key.name, %problem, "failed to pull image");
                 let error = Arc::new(error);
+                // An image whose ID mapping is unknown is better than none.
+                let stored = self.contents.images.get(&key.name);
+                let is_stored = stored.is_some_and(|record| self.can_serve(&key, record));
                 for waiter in pull.waiters {
+                    if is_stored && waiter.accepts_stored {
+                        self.serve(cx, key.clone(), waiter);
+                        continue;
+                    }
                     let image = key.name.to_string();
                     waiter.promise.fail(ProvisionError::Pull { image, source: error.clone() });
                     self.finish_operation(cx, &waiter.container);
@@ -198,19 +211,12 @@ impl ProvisionerProcess {
         };
         // An image without a configuration has no stop signal either.
         pulled.runtime.stop_signal.get_or_insert_default();
-        let holders = self.holders_after(&key, &pulled);
-        self.store_record(cx, key, number, pulled, holders);
+        self.store_record(cx, key, number, pulled);
     }
 
     /// Records an image whose layers are in the store, and serves those who wait for it.
-    fn store_record(
-        &mut self,
-        cx: &mut Context<Self>,
-        key: PullKey,
-        number: u64,
-        pulled: Pulled,
-        holders: Vec<Digest>,
-    ) {
+    fn store_record(&mut self, cx: &mut Context<Self>, key: PullKey, number: u64, pulled: Pulled) {
+        let holders = self.holders_after(&key, &pulled);
         let now = cx.now().as_secs_f64();
         let record = Record {
             name: key.name.clone(),
@@ -219,6 +225,7 @@ impl ProvisionerProcess {
             layers: pulled.layers,
             runtime: pulled.runtime,
             holders,
+            id_mapping: self.options.id_mapping.clone(),
             pulled: now,
             last_used: now,
             pull: number,

@@ -20,13 +20,13 @@ impl ProvisionerProcess {
         let (promise, recovered) = Promise::pair();
         cx.run_blocking(
             move || scan(&directories, &store, &living),
-            move |p, _cx, found| match found {
+            move |p, cx, found| match found {
                 Ok(found) => {
                     for (found, others) in found {
                         p.restore(found, others);
                     }
                     p.recovered = true;
-                    promise.set(());
+                    promise.associate(p.remove_layers_of_other_mappings(cx));
                 }
                 Err(error) => promise.fail(ProvisionError::Recover(error)),
             },

@@ -19,7 +19,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::registry::{Client, HttpError, RegistryError, Server, ServerErrors};
-use super::{PullError, PullerMessage, Request, send_message};
+use super::{PullError, PullerMessage, Request, agent};
 use crate::store::Staging;
 
 /// Maximum number of consecutive attempts that make no progress.
@@ -57,7 +57,9 @@ pub(super) fn start(
         if tasks.contains_key(&blob.digest) {
             continue; // An image can contain the same blob twice.
         }
-        let path = staging.blob(&blob.digest).map_err(PullError::file("prepare the download"))?;
+        let path = staging
+            .blob(&request.download_name(&blob.digest))
+            .map_err(PullError::file("prepare the download"))?;
         files.push((path.clone(), blob.size.unwrap_or(0)));
         let download = Download {
             servers: Arc::clone(servers),
@@ -88,7 +90,7 @@ async fn report_progress(files: Vec<(PathBuf, u64)>) {
             *length = path.metadata().map_or(if *length > 0 { *size } else { 0 }, |file| file.len());
         }
         let progress = super::Progress { received: lengths.iter().sum(), total };
-        if send_message(&PullerMessage::Progress(progress)).is_err() {
+        if agent::send(&PullerMessage::Progress(progress)).is_err() {
             return;
         }
         sleep(REPORT_INTERVAL).await;

@@ -1,7 +1,6 @@
 //! Resolution of an image against registries.
 
 mod client;
-mod helper;
 mod redirects;
 mod retry;
 
@@ -20,7 +19,8 @@ use stout::error::chain;
 use tokio::sync::OnceCell;
 
 pub(super) use self::client::{Client, HttpError, RegistryError};
-use super::{Image, Pulled, Request, has_digest};
+use super::{Agent, Image, Pulled, PullerMessage, Request, has_digest};
+use crate::credential_helper::{Call, Outcome};
 
 /// The maximum number of manifests and indexes that are fetched for one image.
 const DOCUMENTS_MAX: usize = 32;
@@ -36,15 +36,26 @@ pub(super) struct Server {
     login: Option<Login>,
     repository: String,
     stall_timeout: Duration,
+    agent: Agent,
     client: OnceCell<Result<Client, Arc<RegistryError>>>,
 }
 
 impl Server {
     /// Connects on first use.
     pub(super) async fn client(&self) -> Result<&Client, Arc<RegistryError>> {
-        let connect =
-            || Client::connect(&self.endpoint, &self.repository, self.login.clone(), self.stall_timeout);
-        self.client.get_or_init(|| connect().map_err(Arc::new)).await.as_ref().map_err(Arc::clone)
+        self.client.get_or_init(|| self.connect().map_err(Arc::new)).await.as_ref().map_err(Arc::clone)
+    }
+
+    async fn connect(&self) -> Result<Client, RegistryError> {
+        let login = match &self.login {
+            Some(Login::Helper { name, server }) => {
+                let message = PullerMessage::Helper(Call::new(name, server, self.stall_timeout));
+                let outcome = tokio::task::block_in_place(|| self.agent.ask::<Outcome>(&message));
+                Some(outcome.unwrap_or_else(|error| Err(error.to_string())).map_err(RegistryError::Helper)?)
+            }
+            other => other.clone(),
+        };
+        Client::connect(&self.endpoint, &self.repository, login, self.stall_timeout).await
     }
 
     pub(super) fn login(&self) -> Option<&Login> {
@@ -69,12 +80,14 @@ pub(super) enum Resolved {
 pub(super) async fn find(
     request: &Request,
     servers: &[(Endpoint, Option<Login>)],
+    agent: &Agent,
 ) -> Result<(Resolved, Arc<[Server]>), ServerErrors> {
     let mut servers = servers.iter().cloned().map(|(endpoint, login)| Server {
         endpoint,
         login,
         repository: request.image.repository().to_owned(),
         stall_timeout: request.stall_timeout,
+        agent: agent.clone(),
         client: OnceCell::new(),
     });
     let mut errors = ServerErrors::default();

@@ -2,14 +2,14 @@
 
 use std::collections::{HashMap, HashSet};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
-use mesos_api::v1::{ContainerId, Secret, secret};
+use mesos_api::v1::{ContainerId, Image, Secret, secret};
 use mesos_images::{Credentials, Digest, Platform, Registries};
 use serde_json::{Value, json};
 
-use crate::fixture::{self, run};
+use crate::fixture::{self, Fixture, run};
 use crate::hostile::{Fake, check, file, ok, send, serve};
 
 fixture::tests![
@@ -19,6 +19,9 @@ fixture::tests![
     identity_token_is_exchanged_with_the_requested_scope,
     agent_login_is_tried_after_the_task_login,
     private_image_is_served_only_to_holders_of_its_login,
+    image_that_needs_no_own_login_is_for_everyone,
+    naming_a_private_layer_gives_no_access_to_it,
+    image_is_unpacked_again_under_another_id_mapping,
     unchanged_tag_costs_no_manifest_download,
 ];
 
@@ -113,10 +116,7 @@ fn agent_login_is_tried_after_the_task_login() {
     for (task, agent, is_pulled) in
         [("right", "wrong", true), ("wrong", "right", true), ("wrong", "wrong", false)]
     {
-        let mut image = fixture::docker(&format!("{registry}/app:1"));
-        let value = Some(secret::Value { data: login(task).into_bytes() });
-        let secret = Secret { r#type: Some(secret::Type::Value as i32), value, reference: None };
-        image.docker.as_mut().unwrap().config = Some(secret);
+        let image = with_password(&format!("{registry}/app:1"), Some(task));
         run(
             |options| options.credentials = Credentials::parse(&login(agent)).unwrap(),
             |f| async {
@@ -128,31 +128,159 @@ fn agent_login_is_tried_after_the_task_login() {
     }
 }
 
+/// Returns a configuration with a login for the registry of the image `name`.
+fn login(name: &str, password: &str) -> Value {
+    let registry = name.split('/').next().unwrap();
+    json!({"auths": {registry: {"username": "me", "password": password}}})
+}
+
+fn with_password(name: &str, password: Option<&str>) -> Image {
+    let mut image = fixture::docker(name);
+    image.docker.as_mut().unwrap().config = password.map(|password| {
+        let value = Some(secret::Value { data: login(name, password).to_string().into_bytes() });
+        Secret { r#type: Some(secret::Type::Value as i32), value, reference: None }
+    });
+    image
+}
+
+async fn is_served(f: &Fixture, name: &str, password: Option<&str>) -> bool {
+    let id = ContainerId::from("c");
+    let provisioned = f.provisioner.provision(&id, with_password(name, password)).await;
+    f.provisioner.destroy(&id).await.unwrap();
+    provisioned.is_ok()
+}
+
+/// Starts a registry that accepts the passwords `right` and `other`, and has the repository `public` for
+/// everyone. It refuses all requests while the flag is set.
+fn with_passwords(fake: Fake) -> (SocketAddr, Arc<AtomicBool>) {
+    let is_down = Arc::new(AtomicBool::new(false));
+    let flag = Arc::clone(&is_down);
+    let address = serve(move |request, stream| {
+        let accepted = ["basic bwu6cmlnahq=", "basic bwu6b3rozxi=", "/v2/public/"];
+        if accepted.iter().any(|part| request.head.contains(part)) && !is_down.load(Ordering::SeqCst) {
+            fake.respond(request, stream, |stream| ok(stream, &fake.layer));
+        } else {
+            send(stream, "401 Unauthorized", "WWW-Authenticate: Basic realm=\"tests\"\r\n", b"");
+        }
+    });
+    (address, flag)
+}
+
 fn private_image_is_served_only_to_holders_of_its_login() {
-    let registry = guarded(&["authorization: basic bwu6cmlnahq="], "");
-    let image = |password: Option<&str>| {
-        let mut image = fixture::docker(&format!("{registry}/app:1"));
-        image.docker.as_mut().unwrap().config = password.map(|password| {
-            let data = config(registry, &json!({"username": "me", "password": password})).into_bytes();
-            let value = Some(secret::Value { data });
-            Secret { r#type: Some(secret::Type::Value as i32), value, reference: None }
-        });
-        image
-    };
+    let fake = Fake::of(&file("f", 10));
+    let digest = Digest::of(&fake.manifest);
+    let (registry, is_down) = with_passwords(fake);
+    let names = [":1".into(), format!(":1@{digest}"), format!("@{digest}")];
+    let [tag, pinned, by_digest] = names.map(|suffix: String| format!("{registry}/app{suffix}"));
     run(
         |_| (),
         |mut f| async move {
-            f.provisioner.provision_oci(&ContainerId::from("first"), image(Some("right"))).await.unwrap();
-            for round in 0..2 {
-                let id = |name: &str| ContainerId::from(format!("{name}-{round}").as_str());
-                for (name, password) in [("none", None), ("wrong", Some("wrong"))] {
-                    f.provisioner.provision_oci(&id(name), image(password)).await.unwrap_err();
-                    f.provisioner.provision(&id(&format!("old-{name}")), image(password)).await.unwrap_err();
+            assert!(is_served(&f, &tag, Some("right")).await);
+            assert!(is_served(&f, &pinned, Some("other")).await);
+            for _ in 0..2 {
+                for name in [&tag, &pinned, &by_digest] {
+                    assert!(is_served(&f, name, Some("right")).await, "{name}");
+                    assert!(!is_served(&f, name, None).await, "{name}");
+                    assert!(!is_served(&f, name, Some("wrong")).await, "{name}");
                 }
-                f.provisioner.provision(&id("holder"), image(Some("right"))).await.unwrap();
+                f.provisioner
+                    .provision_oci(&ContainerId::from("oci"), fixture::docker(&tag))
+                    .await
+                    .unwrap_err();
+                is_down.store(true, Ordering::SeqCst);
+                assert!(is_served(&f, &pinned, Some("other")).await);
                 f = f.restarted().await;
                 f.provisioner.recover(Vec::new()).await.unwrap();
             }
+            for record in std::fs::read_dir(f.options.store_dir.join("images")).unwrap() {
+                let text = std::fs::read_to_string(record.unwrap().path()).unwrap();
+                assert!(text.contains("holders") && !text.contains("right"), "{text}");
+            }
+            f
+        },
+    );
+}
+
+fn image_that_needs_no_own_login_is_for_everyone() {
+    for (repository, of_agent) in [("public", "wrong"), ("app", "right"), ("app", "other")] {
+        let (registry, is_down) = with_passwords(Fake::of(&file("f", 10)));
+        let name = format!("{registry}/{repository}:1");
+        run(
+            |options| options.credentials = Credentials::parse(&login(&name, of_agent).to_string()).unwrap(),
+            |f| async {
+                assert!(is_served(&f, &name, Some("right")).await);
+                // The agent knows that its own login works without asking again.
+                is_down.store(of_agent == "right", Ordering::SeqCst);
+                assert!(is_served(&f, &name, None).await, "{repository}, {of_agent}");
+                is_down.store(true, Ordering::SeqCst);
+                assert!(is_served(&f, &name, Some("unknown")).await, "{repository}, {of_agent}");
+                f
+            },
+        );
+    }
+}
+
+fn naming_a_private_layer_gives_no_access_to_it() {
+    let fake = Fake::of(&file("f", 10));
+    let private = format!("{}/app:1", with_passwords(fake.clone()).0);
+    let without_layer = serve(move |request, stream| {
+        fake.respond(request, stream, |stream| send(stream, "404 Not Found", "", b""))
+    });
+    let copy = format!("{without_layer}/copy:1");
+    run(
+        |options| options.limits.entries_max = 0,
+        |mut f| async move {
+            // The layer is only downloaded, because it exceeds the limit.
+            assert!(!is_served(&f, &private, Some("right")).await);
+            assert!(!fixture::is_empty(&f.options.store_dir.join("downloads")));
+            f.options.limits.entries_max = 10;
+            f = f.restarted().await;
+            assert!(!is_served(&f, &copy, None).await);
+
+            assert!(is_served(&f, &private, Some("right")).await);
+            assert!(!is_served(&f, &copy, None).await);
+
+            // The layer is left without an image.
+            stout::fs::empty_dir(f.options.store_dir.join("images")).unwrap();
+            f = f.restarted().await;
+            assert!(!is_served(&f, &copy, None).await);
+            assert_eq!(f.layers(), 1);
+            f
+        },
+    );
+}
+
+fn image_is_unpacked_again_under_another_id_mapping() {
+    let (registry, is_down) = with_passwords(Fake::of(&file("f", 10)));
+    let name = format!("{registry}/public:1");
+    let restart = async |mut f: Fixture, mapping: &str, living: &[&str]| {
+        f.options.id_mapping = Some(mapping.to_owned());
+        let f = f.restarted().await;
+        f.provisioner.recover(living.iter().map(|id| ContainerId::from(*id)).collect()).await.unwrap();
+        f
+    };
+    run(
+        |options| options.id_mapping = None,
+        |f| async {
+            // A record without a mapping serves only until the image can be pulled again.
+            assert!(is_served(&f, &name, None).await);
+            let f = restart(f, "one", &[]).await;
+            is_down.store(true, Ordering::SeqCst);
+            assert!(is_served(&f, &name, None).await);
+            is_down.store(false, Ordering::SeqCst);
+            f.provision("running", &name).await.unwrap();
+            assert_eq!(f.layers(), 2);
+
+            is_down.store(true, Ordering::SeqCst);
+            let f = restart(f, "one", &["running"]).await;
+            assert!(is_served(&f, &name, None).await);
+            assert_eq!(f.layers(), 1);
+
+            let f = restart(f, "two", &["running"]).await;
+            assert!(!is_served(&f, &name, None).await);
+            assert_eq!((f.layers(), f.images().await.len()), (1, 0));
+            let f = restart(f, "two", &[]).await;
+            assert_eq!(f.layers(), 0);
             f
         },
     );

@@ -15,7 +15,7 @@ use reqwest::{Certificate, Method, RequestBuilder, Response, StatusCode, Url};
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
-use super::{helper, redirects, retry};
+use super::{redirects, retry};
 use crate::pull::sanitize;
 
 const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
@@ -23,10 +23,9 @@ const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 /// An error obtaining an image from a registry.
 #[derive(Debug, thiserror::Error)]
 pub(in crate::pull) enum RegistryError {
-    #[error("{program} failed")]
-    Helper { program: String, source: io::Error },
-    #[error("docker-credential-{0} timed out")]
-    HelperTimeout(String),
+    /// A credential helper has no login.
+    #[error("{0}")]
+    Helper(String),
     #[error(transparent)]
     Url(#[from] url::ParseError),
     #[error(transparent)]
@@ -92,13 +91,9 @@ impl Client {
     pub(super) async fn connect(
         endpoint: &Endpoint,
         repository: &str,
-        mut login: Option<Login>,
+        login: Option<Login>,
         stall_timeout: Duration,
     ) -> Result<Self, RegistryError> {
-        if let Some(Login::Helper { name, server }) = &login {
-            let response = timeout(stall_timeout, helper::login(name, server)).await;
-            login = Some(response.map_err(|_| RegistryError::HelperTimeout(name.clone()))??);
-        }
         let scheme = if endpoint.plain_http { "http" } else { "https" };
         let host = if endpoint.host == DOCKER_HUB { "registry-1.docker.io" } else { &endpoint.host };
         let base = Url::parse(&format!("{scheme}://{host}/v2/"))?;
