@@ -8,13 +8,17 @@ mod identity;
 mod volumes;
 
 use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 pub use identity::owner_for;
 use mesos_api::oci::{self, ProcessOptions};
 use mesos_linux::capabilities::Capabilities;
+use mesos_linux::mounts::{Missing, PathHandle};
 use mesos_linux::namespaces::Namespace;
-use mesos_linux::user_namespace;
+use mesos_linux::user_namespace::{self, IdMapping};
 use nix::sys::signal::Signal;
 use serde::{Deserialize, Serialize};
 
@@ -33,9 +37,10 @@ const NET_BIND_SERVICE: u8 = 10;
 /// What Docker makes read-only, beyond the paths that every container has read-only.
 const READ_ONLY_PATHS: [&str; 3] = ["proc/bus", "proc/fs", "proc/irq"];
 /// What Docker hides.
-const MASKED_PATHS: [&str; 11] = [
+const MASKED_PATHS: [&str; 12] = [
     "proc/acpi",
     "proc/asound",
+    "proc/interrupts",
     "proc/kcore",
     "proc/keys",
     "proc/latency_stats",
@@ -101,9 +106,15 @@ fn create(
     let stop_signal = stop_signal(launch, options, image.stop_signal.as_deref())?;
 
     let mut apparent_ids = None;
-    if user_namespace::Ids::current() == user_namespace::Ids::RootOnly {
-        apparent_ids = Some((ids.user, ids.group));
-        ids = Ids::new(0, 0);
+    match user_namespace::Ids::current() {
+        user_namespace::Ids::Host => {}
+        user_namespace::Ids::Subordinate => {
+            IdMapping::current().map_or(Ok(()), |it| it.require(ids.user, ids.groups.iter().copied()))?;
+        }
+        user_namespace::Ids::RootOnly => {
+            apparent_ids = Some((ids.user, ids.group));
+            ids = Ids::new(0, 0);
+        }
     }
     let own_sandbox = sandbox::open_directory(&launch.subject.record.directory)?;
     sandbox::set_owner(own_sandbox, Some((ids.user.into(), ids.group.into())))?;
@@ -113,9 +124,21 @@ fn create(
     limit_capabilities(launch, info);
     mount_outer_volumes_first(launch, info);
     add_mounts(rootfs, info);
+    // The root file system may be read-only, or have a link already.
+    let _ = link_mount_table(rootfs);
     info.image_user = Some((ids.user, ids.group));
     info.process = Some(OciProcess { ids: Some(ids), apparent_ids, environment, directory, stop_signal });
     Ok(())
+}
+
+/// Makes `/etc/mtab` a link to the kernel's table, as Docker does. `df` and `mount` read it.
+fn link_mount_table(rootfs: &Path) -> io::Result<()> {
+    let directory = PathHandle::within(File::open(rootfs)?, "etc".as_ref(), Missing::MakeDirectory)?;
+    let path = directory.path().join("mtab");
+    if path.symlink_metadata().is_ok_and(|found| found.is_file()) {
+        fs::remove_file(&path)?;
+    }
+    symlink("/proc/mounts", path)
 }
 
 /// Reorders the mounts of the volumes so that none hides another, whichever isolators have added them.

@@ -2,7 +2,7 @@
 
 use mesos_linux::capabilities::Capabilities;
 use mesos_linux::process::Identity;
-use mesos_linux::user_namespace;
+use mesos_linux::user_namespace::{self, IdMapping};
 use nix::sys::prctl;
 use nix::unistd::geteuid;
 
@@ -74,6 +74,12 @@ impl User {
         if capabilities.is_some() {
             prctl::set_keepcaps(true).map_err(|error| failed(error.desc().into()))?;
         }
-        identity.assume().map_err(|error| failed(error.into()))
+        identity.assume().map_err(|error| {
+            let groups = identity.groups.iter().chain([&identity.group]).map(|group| group.as_raw());
+            match IdMapping::current().map(|mapping| mapping.require(identity.user.as_raw(), groups)) {
+                Some(Err(unmapped)) => failed(unmapped.into()),
+                Some(Ok(())) | None => failed(error.into()),
+            }
+        })
     }
 }

@@ -17,7 +17,9 @@ use nix::errno::Errno;
 use nix::fcntl::{AtFlags, OFlag, openat};
 use nix::sys::stat::{self, mkdirat};
 use nix::unistd::{UnlinkatFlags, fchownat, symlinkat, unlinkat};
+use rustix::fs::{XattrFlags, fsetxattr, lgetxattr};
 
+use super::NET_BIND_SERVICE;
 use crate::image_accounts::Ids;
 use crate::isolator::{BoxError, Launch, persistent_volume};
 use crate::runtime::Record;
@@ -28,6 +30,8 @@ use crate::{ContainerError, rootless, sandbox};
 const MARKER: &str = ".mesos-copying";
 /// The maximum nesting of the directories that are copied.
 const DEPTH_MAX: usize = 256;
+/// The extended attribute with a file's capabilities.
+const CAPABILITIES: &str = "security.capability";
 
 pub(super) fn prepare(launch: &Launch<'_>, rootfs: &Path, ids: &Ids) -> Result<(), BoxError> {
     let mounted = launch.config.container.iter().flat_map(|container| &container.volumes);
@@ -194,9 +198,37 @@ fn copy_entries(from: &Path, to: &File, ids: &Ids, depth: usize) -> io::Result<(
         };
         fchown(&copy, Some(user), Some(group))?;
         copy.set_permissions(original.permissions())?;
+        if original.is_file() {
+            copy_capabilities(&entry.path(), &copy, ids)?;
+        }
         copy.set_modified(original.modified()?)?;
     }
     Ok(())
+}
+
+/// Must follow the change of owner, which clears them.
+fn copy_capabilities(original: &Path, copy: &File, ids: &Ids) -> io::Result<()> {
+    let mut buffer = [0_u8; 24];
+    // Most files have none.
+    let Ok(length) = lgetxattr(original, CAPABILITIES, &mut buffer[..]) else { return Ok(()) };
+    let value = buffer.get(..length).unwrap_or_default();
+    // They also apply on the host, so a user other than root keeps only the one that any container may have.
+    if ids.user != 0 && !grants_only_low_ports(value) {
+        return Ok(());
+    }
+    match fsetxattr(copy, CAPABILITIES, value, XattrFlags::empty()) {
+        // Not all file systems support them, and not all agents may set them.
+        Ok(()) | Err(rustix::io::Errno::NOTSUP | rustix::io::Errno::PERM) => Ok(()),
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// `value` is the kernel's `vfs_cap_data`: a version, then the permitted and the inheritable set for the low
+/// capabilities, and both for the high ones.
+fn grants_only_low_ports(value: &[u8]) -> bool {
+    let [_, sets @ ..] = value.as_chunks::<4>().0 else { return false };
+    let allowed: [u32; 4] = [1 << NET_BIND_SERVICE, 1 << NET_BIND_SERVICE, 0, 0];
+    sets.iter().zip(allowed).all(|(set, allowed)| u32::from_le_bytes(*set) & !allowed == 0)
 }
 
 /// Changes the owner of a symbolic link, unless something else has replaced it.
@@ -212,6 +244,26 @@ fn give_link(directory: &File, name: &OsStr, (user, group): (u32, u32)) -> io::R
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn copy_keeps_the_file_capabilities_that_its_user_may_have() {
+        const SYS_ADMIN: u8 = 21;
+        if !rootless::is_privileged() {
+            return mesos_testing::skip("setting file capabilities requires root");
+        }
+        for (user, capability, is_kept) in
+            [(0, SYS_ADMIN, true), (7, NET_BIND_SERVICE, true), (7, SYS_ADMIN, false)]
+        {
+            let [image, volume] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+            let value = [0x0200_0001, 1 << capability, 0, 0, 0].map(u32::to_le_bytes).concat();
+            let original = File::create(image.path().join("f")).unwrap();
+            fsetxattr(original, CAPABILITIES, &value, XattrFlags::empty()).unwrap();
+            copy_entries(image.path(), &File::open(volume.path()).unwrap(), &Ids::new(user, 0), 0).unwrap();
+            let mut found = [0_u8; 20];
+            let length = lgetxattr(volume.path().join("f"), CAPABILITIES, &mut found[..]);
+            assert_eq!(length.is_ok() && value == found, is_kept, "{user}, {capability}");
+        }
+    }
 
     #[test]
     fn interrupted_copy_is_completed_and_data_is_left_alone() {

@@ -7,6 +7,7 @@ use std::path::Path;
 use mesos_containerizer_api::Bridge;
 use mesos_linux::mounts::unmount;
 use mesos_linux::namespaces::create_persistent_network;
+use mesos_linux::user_namespace::Ids;
 use serde_json::{Value, json};
 
 use super::config::Network;
@@ -45,6 +46,12 @@ pub(super) fn network(bridge: Bridge) -> Network {
         // The leases end with a reboot, as the containers do.
         "dataDir": data_directory(bridge),
     });
+    // As in Docker, any user may listen on port 80 and use ping in a network of its own.
+    let mut sysctls = json!({ "net.ipv4.ip_unprivileged_port_start": "0" });
+    // The kernel refuses groups that a user namespace lacks.
+    if Ids::current() == Ids::Host {
+        sysctls["net.ipv4.ping_group_range"] = json!("0 2147483647");
+    }
     let plugins = vec![
         json!({
             "type": "bridge",
@@ -54,8 +61,7 @@ pub(super) fn network(bridge: Bridge) -> Network {
             "hairpinMode": true,
             "ipam": addresses,
         }),
-        // As in Docker, any user may listen on port 80 in a network of its own.
-        json!({ "type": "tuning", "sysctl": { "net.ipv4.ip_unprivileged_port_start": "0" } }),
+        json!({ "type": "tuning", "sysctl": sysctls }),
         json!({ "type": "portmap", "backend": "iptables", "capabilities": { "portMappings": true } }),
     ];
     Network { name: Bridge::NETWORK_NAME.to_owned(), version: "0.4.0".to_owned(), plugins }
