@@ -42,7 +42,9 @@ impl Unprivileged {
             exec setpriv --reuid=nobody --regid=nogroup --clear-groups bin/mesos "$@""#;
         let mut command = Command::new("unshare");
         command.args(["--mount", "sh", "-ec", script, "sh"]).args(arguments).current_dir(self.scratch.path());
-        command.env_clear().env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
+        command
+            .env_clear()
+            .env("PATH", format!("/usr/sbin:/usr/bin:/sbin:/bin:{}", self.scratch.join("bin")));
         command.env("HOME", self.scratch.path()).env("TMPDIR", self.scratch.temporary());
         command
     }
@@ -113,6 +115,61 @@ fn user_with_subordinate_ids_runs_images() {
 }
 
 #[test]
+fn cached_image_follows_the_subordinate_ids() {
+    if Command::new("newuidmap").output().is_err() {
+        return skip("newuidmap is missing; install Debian's 'uidmap'");
+    }
+    let (Some(image), Some(registry)) = (TestImage::new(), Registry::start(Access::default())) else {
+        return;
+    };
+    let user = Unprivileged::new("");
+    let home = user.scratch.path().join("home");
+    fs::create_dir(&home).unwrap();
+    user.scratch.file("home/file", "");
+    std::os::unix::fs::chown(&home, Some(50000), Some(50000)).unwrap();
+    image.add_layer(&home, "/home");
+    for (tag, id) in [("near", "50000"), ("far", "90000")] {
+        image.set_user(id);
+        registry.push(&image, &format!("test:{tag}"), "oci");
+    }
+    let [near, far] = ["near", "far"].map(|tag| format!("{}/test:{tag}", registry.host()));
+    for (ranges, reason) in [
+        ("nobody:3000000:40000\n", Some("the user has 40000 subordinate IDs")),
+        ("nobody:3000000:40000\nnobody:4000000:40000\n", None),
+        ("", Some("the user has 0 subordinate IDs")),
+        ("nobody:5000000:65536\n", None),
+    ] {
+        user.scratch.file("subid", ranges);
+        let done = user.succeed(&["run", "--image", &near, "touch /home/new"]);
+        assert!(
+            reason.map_or(!done.stderr.contains("subordinate"), |it| done.stderr.contains(it)),
+            "{done:?}"
+        );
+        assert_eq!(fs::read_dir(user.scratch.join(".cache/mesos/images/layers")).unwrap().count(), 3);
+    }
+    let refused = finish(&mut user.command(&["run", "--image", &far]));
+    assert!(refused.stderr.contains("the user ID 90000 does not exist in the user namespace"), "{refused:?}");
+    // Only files in directories of lost IDs remain of the earlier copies.
+    let left =
+        finish(Command::new("find").arg(user.scratch.join(".cache/mesos/images/gc")).args(["-type", "f"]));
+    assert!(left.stdout.lines().all(|path| path.contains("/rootfs/home/")), "{left:?}");
+}
+
+#[test]
+fn credential_helper_runs_as_the_user() {
+    let access = Access { tls: false, password: true };
+    let (Some(image), Some(registry)) = (TestImage::new(), Registry::start(access)) else { return };
+    registry.push(&image, "test:1", "oci");
+    let user = Unprivileged::new("");
+    fs::create_dir(user.scratch.join(".docker")).unwrap();
+    user.scratch.file(".docker/config.json", r#"{"credsStore": "keyring"}"#);
+    let script = r#"[ $(id -u) = 65534 ] && echo '{"Username": "mesos", "Secret": "secret"}'"#;
+    let helper = user.scratch.file("bin/docker-credential-keyring", &format!("#!/bin/sh\n{script}\n"));
+    fs::set_permissions(helper, Permissions::from_mode(0o755)).unwrap();
+    assert_eq!(user.succeed(&["run", "--image", &format!("{}/test:1", registry.host())]).stdout, "hello\n");
+}
+
+#[test]
 fn forbidden_user_namespace_is_explained_and_other_commands_work() {
     let Some((_registry, image)) = registry() else { return };
     let scratch = Scratch::new();
@@ -156,6 +213,11 @@ fn local_cluster_limits_only_the_jobs_with_images() {
                  volumes = [{{ path = '/data/in', size = 8, id = 'in' }}, {{ path = '/data', size = 8, id = 'out' }}]"
             ),
             "./data.in/file\n".to_owned(),
+        ),
+        (
+            "files",
+            format!("{image}\ncommand = 'busybox readlink /etc/mtab; cat /proc/interrupts'"),
+            "/proc/mounts\n".to_owned(),
         ),
         (
             "directory",
