@@ -58,9 +58,9 @@ impl Unprivileged {
 
     /// Runs the image with `run` and as a job, and checks that a job without an image keeps the user's identity.
     fn check(&self, image: &str, owner_of_root: &str) {
-        let done = self.succeed(&["run", "--image", image, "--", "a", "b"]);
+        let done = self.succeed(&["run", "--resources=mem:64", "--image", image, "--", "a", "b"]);
         assert_eq!(done.stdout, "a b\n");
-        assert_eq!(done.stderr.matches("run this command as root").count(), 1, "{done:?}");
+        assert_eq!(done.stderr.matches("note: this cluster has no ").count(), 1, "{done:?}");
         let script = "echo $(id -u) $(busybox stat -c %u /bin); echo >$MESOS_SANDBOX/file";
         assert_eq!(
             self.succeed(&["run", "--image", image, script]).stdout,
@@ -188,16 +188,14 @@ fn forbidden_user_namespace_is_explained_and_other_commands_work() {
 }
 
 #[test]
-fn local_cluster_limits_only_the_jobs_with_images() {
+fn local_cluster_runs_images_with_their_limits_users_and_files() {
     let Some((_registry, image)) = registry() else { return };
     let cluster = Cluster::local(2);
     let shell = Shell::of(&cluster);
     let image = format!("edition = 2\nimage = '{image}'");
     let limit = "cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null; true";
-    let own_mounts = fs::read_link("/proc/thread-self/ns/mnt").unwrap();
     for (name, lines, expected) in [
         ("limit", format!("{image}\ncommand = '{limit}'"), format!("{}\n", 64 << 20)),
-        ("plain", "command = 'readlink /proc/self/ns/mnt'".to_owned(), format!("{}\n", own_mounts.display())),
         ("number", format!("{image}\nuser = '77:78'\ncommand = 'id -u; id -g'"), "77\n78\n".to_owned()),
         (
             "host",
