@@ -151,8 +151,8 @@ stout::flags! {
             #[flag(check(|text| parse::min_allocatable(text).map(drop)))]
             min_allocatable_resources: String = String::from("cpus:0.01|mem:32"),
 
-            /// Time after which an offer that was neither accepted nor declined is rescinded. If unset,
-            /// offers do not expire.
+            /// Time after which an offer that was neither accepted nor declined is rescinded. If unset, an offer
+            /// is rescinded after about 30 seconds, and only if another framework wants its resources.
             #[flag(check(|time| parse::given(time.as_ref(), parse::positive)))]
             offer_timeout: Option<Duration>,
 

@@ -172,6 +172,12 @@ impl Allocation {
                     self.recover_resources(framework, &agent, &resources, filters.as_ref(), now);
                 }
             }
+            Input::OffersOverdue { framework, offers, turn } => {
+                let agents = self.reclaim(&framework, offers, turn, now);
+                if !agents.is_empty() {
+                    out.push(Output::Rescind { framework, agents });
+                }
+            }
             Input::Suppress { framework, roles } => self.suppress(&framework, roles),
             Input::Revive { framework, roles } => self.revive(&framework, roles),
             Input::SetQuota { role, quota } => self.set_quota(&role, Some(quota)),

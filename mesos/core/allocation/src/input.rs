@@ -1,6 +1,7 @@
 //! The allocator's inputs.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use mesos_api::v1::allocator::InverseOfferStatus;
 use mesos_api::v1::offer::Operation;
@@ -168,6 +169,18 @@ pub enum Input {
         resources: Vec<(AgentId, Resources)>,
         /// How long to withhold the resources from the framework.
         filters: Option<Filters>,
+    },
+    /// A framework has held offers for too long. If other frameworks want any of them, the response is
+    /// [`Output::Rescind`], and the holder is not offered those agents until the others have had their turn.
+    ///
+    /// [`Output::Rescind`]: crate::Output::Rescind
+    OffersOverdue {
+        /// The framework that holds the offers.
+        framework: FrameworkId,
+        /// The agent and the resources of each offer.
+        offers: Vec<(AgentId, Resources)>,
+        /// The longest time for which another framework can hold them.
+        turn: Duration,
     },
 
     /// Stops offers in these roles until they are revived.

@@ -72,6 +72,7 @@ mod quota;
 mod quotas;
 mod random;
 mod ranking;
+mod reclaim;
 mod role;
 mod roles;
 mod round_robin;

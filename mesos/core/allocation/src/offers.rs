@@ -93,7 +93,7 @@ impl Allocation {
         }
     }
 
-    fn add_filter(
+    pub(crate) fn add_filter(
         &mut self,
         key: FrameworkKey,
         role: &str,

@@ -1,6 +1,6 @@
 //! The allocator's outputs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::allocator::InverseOfferStatus;
 use mesos_api::v1::{AgentId, FrameworkId, Unavailability};
@@ -16,6 +16,13 @@ pub enum Output {
         /// The resources by role and agent, with each agent at most once per role. They have their allocation
         /// role set.
         offers: BTreeMap<String, Vec<(AgentId, Resources)>>,
+    },
+    /// Rescind a framework's offers on some agents, because other frameworks want the resources.
+    Rescind {
+        /// The framework that holds the offers.
+        framework: FrameworkId,
+        /// The agents.
+        agents: BTreeSet<AgentId>,
     },
     /// Ask a framework to vacate agents with scheduled maintenance.
     InverseOffers {

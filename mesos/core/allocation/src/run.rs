@@ -82,6 +82,14 @@ impl Allocation {
         }
     }
 
+    /// Returns whether the framework can use the agent at all in a role.
+    pub(crate) fn fits(&self, agent: &Agent, framework: &Framework, role: &str) -> bool {
+        let capabilities = &framework.capabilities;
+        (capabilities.gpu_resources || !self.options.filter_gpu_resources || !agent.has_gpus())
+            && (capabilities.region_aware || !agent.is_remote(self.options.domain.as_ref()))
+            && !framework.excludes(role, agent)
+    }
+
     fn may_offer(&self, agent: AgentKey) -> bool {
         self.agents.get(agent).is_some_and(|agent| {
             agent.active
@@ -168,15 +176,6 @@ impl Run<'_> {
             agent.free().iter().filter(|resource| resource.is_revocable()).count() + agent.holders.len()
         });
         std::hint::black_box(revocable.sum::<usize>());
-    }
-
-    /// Returns whether the framework can use the agent at all in a role.
-    fn fits(&self, agent: &Agent, framework: &Framework, role: &str) -> bool {
-        let options = &self.core.options;
-        let capabilities = &framework.capabilities;
-        (capabilities.gpu_resources || !options.filter_gpu_resources || !agent.has_gpus())
-            && (capabilities.region_aware || !agent.is_remote(options.domain.as_ref()))
-            && !framework.excludes(role, agent)
     }
 
     /// Returns the agent's resources that can be offered to a framework. `shared` is whether it supports

@@ -14,4 +14,5 @@ mod naive;
 mod operations;
 mod quota;
 mod random;
+mod reclaim;
 mod support;

@@ -18,6 +18,7 @@ use crate::effect::Effect;
 use crate::frameworks::framework::Framework;
 use crate::frameworks::owners::Owners;
 use crate::input::{FromAgent, Input, Timer};
+use crate::offers::overdue::OverdueCheck;
 use crate::operations::replay::UnconfirmedDestroys;
 use crate::operator::drain::Draining;
 use crate::options::Options;
@@ -59,6 +60,7 @@ pub struct Cluster {
     /// The tasks that agents had when they became unreachable.
     pub(crate) unreachable_tasks_by_agent: BTreeMap<AgentId, UnreachableTasks>,
     pub(crate) draining: Draining,
+    pub(crate) overdue_check: OverdueCheck,
     /// The principal of the operator who has killed each task.
     pub(crate) operator_kills: BTreeMap<(FrameworkId, mesos_api::v1::TaskId), String>,
     pub(crate) authorizations: BTreeMap<Token, PendingAuthorization>,
@@ -95,6 +97,7 @@ impl Cluster {
             removals: RemovalQueue::new(options.agent_removal_rate),
             unreachable_tasks_by_agent: BTreeMap::new(),
             draining: Draining::default(),
+            overdue_check: OverdueCheck::default(),
             operator_kills: BTreeMap::new(),
             authorizations: BTreeMap::new(),
             writes: BTreeMap::new(),
@@ -267,6 +270,7 @@ impl Cluster {
     fn allocation(&mut self, output: Output, cx: &mut Step<'_>) {
         match output {
             Output::Offers { framework, offers } => self.offer(&framework, offers, cx),
+            Output::Rescind { framework, agents } => self.rescind_overdue_offers(&framework, &agents, cx),
             Output::InverseOffers { framework, agents } => self.inverse_offer(&framework, agents, cx),
             Output::Available { token, result } => {
                 self.handle_allocator_response(Token(token), result.map_err(|error| error.to_string()), cx);
@@ -279,6 +283,7 @@ impl Cluster {
     fn due(&mut self, timer: Timer, cx: &mut Step<'_>) {
         match timer {
             Timer::OfferExpired(offer) => self.offer_expired(&offer, cx),
+            Timer::OverdueOffers => self.check_overdue_offers(cx),
             Timer::FrameworkFailover { framework, epoch } => self.failover_expired(&framework, epoch, cx),
             Timer::DisconnectedDriver { framework, epoch } => {
                 self.send_disconnected_error(framework, epoch, cx)

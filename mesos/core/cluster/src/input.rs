@@ -156,6 +156,8 @@ pub enum FromAgent {
 pub enum Timer {
     /// An offer has been outstanding for `--offer_timeout`.
     OfferExpired(OfferId),
+    /// The periodic check for offers that frameworks have held for too long is due.
+    OverdueOffers,
     /// A disconnected framework's `failover_timeout` expired. Ignored if the framework has resubscribed.
     FrameworkFailover {
         /// The framework.

@@ -6,3 +6,4 @@ pub(crate) mod agent_fields;
 pub(crate) mod encoding;
 pub(crate) mod lifecycle;
 pub(crate) mod offer;
+pub(crate) mod overdue;

@@ -21,7 +21,8 @@ pub struct Options {
     pub master_info: MasterInfo,
     /// The seed for random numbers, which are used for operation UUIDs.
     pub seed: u64,
-    /// `--offer_timeout`: the time after which an offer is rescinded.
+    /// `--offer_timeout`: the time after which an offer is rescinded. Without it, only offers that other
+    /// frameworks want are.
     pub offer_timeout: Option<Duration>,
     /// `--max_completed_frameworks`.
     pub max_completed_frameworks: usize,

@@ -194,7 +194,7 @@ impl Run<'_> {
         else {
             return Part::None;
         };
-        if !self.fits(agent, framework, &row.name) {
+        if !self.core.fits(agent, framework, &row.name) {
             return Part::None;
         }
         let shares = framework.capabilities.shared_resources

@@ -134,7 +134,7 @@ impl Run<'_> {
         let agent = core.agents.get(visit.key)?;
         let framework = core.frameworks.get(framework)?;
         let role = core.roles.get(role)?;
-        if !self.fits(agent, framework, &role.name) {
+        if !self.core.fits(agent, framework, &role.name) {
             return None;
         }
         let capacity = core.roles.capacity(&role.name, &core.ledger);

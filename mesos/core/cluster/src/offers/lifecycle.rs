@@ -49,8 +49,11 @@ impl Cluster {
         if let Some(entry) = self.framework_mut(framework) {
             entry.offers.extend(made.iter().map(|offer| (offer.number, Arc::clone(offer))));
         }
-        if let Some(timeout) = self.options.offer_timeout {
-            made.iter().for_each(|offer| cx.after(timeout, Timer::OfferExpired(offer.id.clone())));
+        match self.options.offer_timeout {
+            Some(timeout) => {
+                made.iter().for_each(|offer| cx.after(timeout, Timer::OfferExpired(offer.id.clone())))
+            }
+            None => self.watch_for_overdue_offers(cx),
         }
         let event = SchedulerEvent::Offers { offers: made, capabilities };
         cx.notify(self.connected_framework(framework), event);

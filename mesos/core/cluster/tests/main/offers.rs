@@ -115,6 +115,40 @@ fn offers_expire() {
 }
 
 #[test]
+fn held_offer_is_rescinded_after_its_own_half_minute_if_others_want_it() {
+    let mut world = World::new();
+    world.allocator.reclaims = true;
+    let (id, connection) = world.framework(plain());
+    world.framework(plain());
+    world.agent("cpus:4;mem:1024");
+    let first = world.one_offer(&id);
+    world.advance(Duration::from_secs(12));
+    world.agent("cpus:4;mem:1024");
+    let second = world.one_offer(&id);
+    for (seconds, left) in [(18, 2), (5, 1), (7, 1), (5, 0)] {
+        world.advance(Duration::from_secs(seconds));
+        assert_eq!(world.cluster.state().offers.len(), left);
+    }
+    for offer in [first, second] {
+        assert!(world.events(connection).contains(&SchedulerEvent::Rescind(offer.id)));
+    }
+    check_allocated(&world.cluster, &world.allocator);
+}
+
+#[test]
+fn held_offer_stays_with_a_lone_framework_or_until_an_explicit_timeout() {
+    for (timeout, frameworks) in [(None, 1), (Some(Duration::from_secs(3600)), 2)] {
+        let mut world = World::with(|options| options.offer_timeout = timeout);
+        world.allocator.reclaims = true;
+        world.agent("cpus:4;mem:1024");
+        let all: Vec<_> = (0..frameworks).map(|_| world.framework(plain()).0).collect();
+        let offer = world.one_offer(&all[0]);
+        world.advance(Duration::from_secs(3599));
+        assert!(world.cluster.state().offer(&offer.id).is_some(), "{timeout:?}");
+    }
+}
+
+#[test]
 fn allocation_for_a_disconnected_framework_or_agent_is_recovered() {
     let mut world = World::new();
     let (_, link) = world.agent("cpus:4;mem:1024");

@@ -15,6 +15,8 @@ pub(crate) struct Allocator {
     /// The recovered resources, with the `refuse_seconds` of their filters.
     pub(crate) recovered: Vec<(FrameworkId, Resources, Option<f64>)>,
     pub(crate) calls: Vec<String>,
+    /// Whether other frameworks want every overdue offer.
+    pub(crate) reclaims: bool,
 }
 
 pub(crate) struct AgentEntry {
@@ -215,7 +217,12 @@ impl Allocator {
             Input::Recover { expected_agents, .. } => self.calls.push(format!("recover {expected_agents}")),
             Input::UpdateWeights(weights) => self.calls.push(format!("weights {}", weights.len())),
             Input::UsedUp(agent) => self.calls.push(format!("used up {agent}")),
+            Input::OffersOverdue { framework, offers, .. } if self.reclaims => {
+                let agents = offers.iter().map(|(agent, _)| agent.clone()).collect();
+                return vec![Output::Rescind { framework: framework.clone(), agents }];
+            }
             Input::SetConstraints { .. }
+            | Input::OffersOverdue { .. }
             | Input::RequestResources { .. }
             | Input::UpdateWhitelist(_)
             | Input::GetInverseOfferStatuses { .. }
