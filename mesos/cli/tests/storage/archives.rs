@@ -5,7 +5,8 @@ use std::process::Command;
 
 use crate::harness::{Cluster, Connection, Shell, finish, until};
 
-const FILL: &str = "cd data; chmod 700 .; mkdir -p a/empty; echo text > a/file; ln a/file hard; ln -s /etc/passwd link; \
+const FILL: &str = "cd data; chmod 1700 .; mkdir -p a/empty; mkdir -m 1777 uploads; mkdir -m 2770 shared; \
+    echo text > a/file; ln a/file hard; ln -s /etc/passwd link; \
     mkfifo pipe; truncate -s 9M sparse; head -c 2000000 /dev/urandom > random; touch $(printf %0200d 1) \"new\nline\"; \
     chown -h 12:34 a/file link 2>/dev/null; touch -d 2020-01-01 a/file a; \
     mkdir old; echo 1 > old/file; ln old/file old/hard; ln -s file old/link; touch -h -d 1960-01-01 old/* old; true";

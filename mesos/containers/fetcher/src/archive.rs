@@ -120,7 +120,8 @@ pub(crate) fn extract(
 }
 
 /// Fills an empty directory from a tar archive, which may be compressed. Entries are confined to the directory like
-/// those of a fetched archive, but the mode of the directory itself is restored, and as root so are the owners.
+/// those of a fetched archive, but the mode of the directory itself and the sticky and setgid bits of directories
+/// are restored, and as root so are the owners.
 ///
 /// # Errors
 ///

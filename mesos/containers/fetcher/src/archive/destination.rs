@@ -12,6 +12,10 @@ use crate::os;
 
 const COPY_BUFFER_SIZE: usize = 64 * 1024;
 
+const PERMISSION_BITS: u32 = 0o777;
+/// With the sticky and setgid bits, which on a directory grant no privileges.
+const SHARED_DIRECTORY_BITS: u32 = 0o3777;
+
 /// The metadata that is restored from an archive.
 #[derive(Clone, Copy)]
 pub(super) struct Attributes {
@@ -23,8 +27,12 @@ pub(super) struct Attributes {
 
 impl Attributes {
     fn apply(self, path: &Path) -> Result<(), ArchiveError> {
+        self.apply_with(path, PERMISSION_BITS)
+    }
+
+    fn apply_with(self, path: &Path, kept_bits: u32) -> Result<(), ArchiveError> {
         self.apply_owner(path)?;
-        mesos_os::set_mode(path, self.mode & 0o777).map_err(write_error(path))?;
+        mesos_os::set_mode(path, self.mode & kept_bits).map_err(write_error(path))?;
         let Some(modified) = self.modified else { return Ok(()) };
         mesos_os::set_modified(path, modified).map_err(write_error(path))
     }
@@ -43,7 +51,7 @@ pub(super) struct Destination {
     /// Directory attributes are applied last: creating an entry changes the time, and needs write access.
     directories: Vec<(Vec<u8>, Attributes)>,
     links: os::Links,
-    /// Whether owners, and the attributes of the root itself, are restored.
+    /// Whether owners, the sticky and setgid bits of directories, and the attributes of the root are restored.
     pub(super) restores: bool,
     root_attributes: Option<Attributes>,
 }
@@ -160,15 +168,16 @@ impl Destination {
     /// Creates any deferred links, and applies the directory attributes, deepest first.
     pub(super) fn finish(mut self) -> Result<(), ArchiveError> {
         self.links.finish(&self.root)?;
+        let kept_bits = if self.restores { SHARED_DIRECTORY_BITS } else { PERMISSION_BITS };
         while let Some((name, attributes)) = self.directories.pop() {
             // A later entry may have replaced the directory, or a symbolic link on the way to it.
             if let Ok(Some(path)) = self.place(&name)
                 && path.symlink_metadata().is_ok_and(|found| found.is_dir())
             {
-                attributes.apply(&path)?;
+                attributes.apply_with(&path, kept_bits)?;
             }
         }
-        self.root_attributes.map_or(Ok(()), |attributes| attributes.apply(&self.root))
+        self.root_attributes.map_or(Ok(()), |attributes| attributes.apply_with(&self.root, kept_bits))
     }
 
     /// Returns the path for a file entry, after removing any existing file there.
