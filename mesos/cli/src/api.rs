@@ -309,7 +309,7 @@ impl Api {
 
     /// Posts a call, following redirects to the leading master. Retries until the timeout while
     /// there is none. Returns the daemon that handled the call and the response.
-    async fn post(
+    pub(crate) async fn post(
         &self,
         path: &str,
         call: &impl Message,

@@ -146,6 +146,15 @@ fn id_of_an_exited_container_is_not_matched_as_a_prefix() {
 }
 
 #[test]
+fn launch_with_the_id_of_a_running_container_fails() {
+    let standalone = StandaloneAgent::start();
+    standalone.done(&["launch", "--id", "c", "exec sleep 600"]);
+    let second = standalone.call(&["launch", "--id", "c", "true"]);
+    assert_eq!((second.code, second.stdout.as_str()), (Some(1), ""));
+    assert!(second.stderr.contains("'c' is already running"), "{second:?}");
+}
+
+#[test]
 fn exec_forwards_standard_streams_and_the_exit_status() {
     let standalone = StandaloneAgent::start();
     standalone.done(&["launch", "--id", "c", "exec sleep 600"]);

@@ -6,7 +6,8 @@ mod list;
 
 use std::process::ExitCode;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, bail};
+use libprocess::http::StatusCode;
 use mesos_api::ContentType;
 use mesos_api::v1::agent::{Call, call, response};
 use mesos_api::v1::{ContainerId, ContainerInfo, container_info};
@@ -69,9 +70,14 @@ async fn launch(args: LaunchContainer) -> anyhow::Result<()> {
         ..Default::default()
     };
     let call = Call::launch_container(launch);
-    // The agent responds, with an empty body, only after fetching has finished or if the container already
-    // exists.
-    agent(&args.on).without_timeout().raw(&call, ContentType::Json).await?;
+    // The agent responds only after fetching has finished, or with 202 if it launches nothing.
+    let (_, response) = agent(&args.on).without_timeout().post("/api/v1", &call, ContentType::Json).await?;
+    if response.status == StatusCode::ACCEPTED {
+        bail!(
+            "container '{name}' is already running, so the command was not launched: choose another --id, \
+             or run 'mesos containers kill {name}' first"
+        );
+    }
     line(&name)
 }
 
