@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde::Serialize;
 use tracing::warn;
 
-use crate::{Role, crypto};
+use crate::{Role, crypto, json};
 
 /// Maximum size of a credentials file.
 const FILE_BYTES_MAX: u64 = 16 << 20;
@@ -146,6 +146,9 @@ impl Credentials {
                 .collect::<Result<_, _>>()
                 .map(Self::of);
         }
+        if let Some(repeated) = json::check_keys(text).err().filter(serde_json::Error::is_data) {
+            return Err(repeated.to_string());
+        }
         if let Ok(one) = serde_json::from_str::<Credential>(text) {
             return Ok(Self::of(vec![one.into()]));
         }
@@ -244,6 +247,7 @@ mod tests {
         for (text, part) in [
             ("ann hunter2\nbob\n", "line 2 "),
             ("ann hunter2 x", "line 1 "),
+            (r#"{"principal": "ann", "secret": "a", "secret": "hunter2"}"#, "repeated key 'secret'"),
             ("{\"credentials\": [{\"principal\": \"ann\", \"secret\": hunter2}]}", "line 1, column 49"),
             ("{\"credentials\":\n {\"principal\": \"ann\", \"secret\": \"hunter2\"}}", "line 2"),
             ("{\"credentials\": [{\"principal\": \"ann\", \"password\": \"hunter2\"}]}", "expecting"),

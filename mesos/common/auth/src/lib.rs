@@ -26,6 +26,7 @@ mod certificates;
 pub mod cram_md5;
 mod credentials;
 mod crypto;
+pub mod json;
 mod jwt;
 mod local;
 mod masters_key;

@@ -192,7 +192,7 @@ pub fn authorizer(
         });
         return Ok(Arc::new(reloading.map_err(AccessError::Profile)?));
     }
-    let acls = flags.acls.as_ref().map(Acls::from_json).transpose()?;
+    let acls = flags.acls.as_deref().map(Acls::from_json).transpose()?;
     // Even without ACLs, executors are restricted to their own objects.
     Ok(Arc::new(LocalAuthorizer::new(acls.unwrap_or_default())))
 }
@@ -213,7 +213,7 @@ mod tests {
 
     #[test]
     fn invalid_acls_are_rejected() {
-        let acls = Some(serde_json::json!({ "run_task": [] }));
+        let acls = Some(serde_json::json!({ "run_task": [] }).into());
         let flags = AccessFlags { acls, ..AccessFlags::default() };
         assert!(matches!(authorizer(&flags, "authorizers", LOCAL, None), Err(AccessError::Acls(_))));
     }

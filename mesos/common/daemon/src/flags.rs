@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_access::Acls;
+use mesos_auth::json::StrictJson;
 use serde::Deserialize;
 use stout::flags::one_of;
 
@@ -147,7 +148,7 @@ stout::flags! {
             /// Access control lists (ACLs) for authorization, as JSON in the Apache Mesos format. If unset,
             /// all actions are allowed, except with --profile=secure.
             #[flag(file, check(acls))]
-            acls: Option<serde_json::Value>,
+            acls: Option<StrictJson>,
         }
     }
 }
@@ -194,6 +195,6 @@ fn idle_timeout(timeout: &Option<Duration>) -> Result<(), String> {
     }
 }
 
-fn acls(json: &Option<serde_json::Value>) -> Result<(), String> {
+fn acls(json: &Option<StrictJson>) -> Result<(), String> {
     json.iter().try_for_each(|json| Acls::from_json(json).map(drop).map_err(|error| error.to_string()))
 }

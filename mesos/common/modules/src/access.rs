@@ -173,7 +173,7 @@ pub(crate) fn wire_subject(subject: &Subject) -> Option<wire::Principal> {
 }
 
 pub(crate) fn read_acls(text: &str) -> Result<Acls, Failure> {
-    Ok(Acls::from_json(&serde_json::from_str(text)?)?)
+    Ok(Acls::from_json(&mesos_auth::json::from_str(text)?)?)
 }
 
 /// An authorizer that delegates to a module and caches each response for the time that the module specifies.

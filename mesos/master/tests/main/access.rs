@@ -77,7 +77,7 @@ async fn acls_restrict_visibility_and_actions() {
     });
     let fixture = with_credentials(|flags| {
         flags.access.authenticate_http_readonly = true;
-        flags.access.acls = Some(acls);
+        flags.access.acls = Some(acls.into());
     })
     .await;
     let mut scheduler = fixture.subscribe(json!({"user": "u", "name": "in", "role": "dev"})).await;
@@ -201,7 +201,7 @@ async fn role_explanation_hides_amounts_of_unauthorized_quotas() {
     let acls = json!({"get_quotas": [{"principals": {"values": ["bob"]}, "roles": {"type": "NONE"}}]});
     let fixture = with_credentials(|flags| {
         flags.access.authenticate_http_readonly = true;
-        flags.access.acls = Some(acls);
+        flags.access.acls = Some(acls.into());
     })
     .await;
     fixture.recovered().await;

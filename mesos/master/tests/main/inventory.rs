@@ -16,7 +16,7 @@ async fn hiding_master() -> Fixture {
         json!({"register_frameworks": [{"principals": {"values": ["eve"]}, "roles": {"type": "NONE"}}]});
     let mut flags = Flags { credentials: Some(file.path().to_owned()), ..Flags::default() };
     flags.access.authenticate_http_readonly = true;
-    flags.access.acls = Some(acls);
+    flags.access.acls = Some(acls.into());
     let fixture = Fixture::paused(flags).await;
     fixture.recovered().await;
     fixture

@@ -44,7 +44,7 @@ async fn volume_owners_are_listed_and_released() {
 #[tokio::test]
 async fn storage_calls_are_authorized() {
     let mut flags = Flags::default();
-    flags.access.acls = Some(r#"{"permissive": false}"#.parse().unwrap());
+    flags.access.acls = Some(serde_json::json!({"permissive": false}).into());
     let fixture = Fixture::paused(flags).await;
     for call in ["LIST_OWNERS", "RELEASE_OWNER"] {
         let call = json!({"type": call, "release_owner": {"owner_id": "o"}});

@@ -27,9 +27,9 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
 ///
 /// # Errors
 ///
-/// Fails if the file is unreadable or invalid.
+/// Fails if the file is unreadable or invalid, or repeats a key.
 pub fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
-    serde_json::from_str(&read(path)?).map_err(|error| failed("parse", path)(error.into()))
+    crate::json::from_str(&read(path)?).map_err(|error| failed("parse", path)(error.into()))
 }
 
 /// Replaces a file atomically, unless it already has these contents.
