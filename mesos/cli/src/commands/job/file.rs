@@ -101,7 +101,10 @@ impl Origin {
                 self.locate(&Problem { field, template_line: None, text: stout::error::chain(&error) })
             })?;
             file.remove("source");
-            file.insert("template".to_owned(), template.trim_start_matches('\u{feff}').into());
+            file.insert(
+                "template".to_owned(),
+                template.trim_start_matches('\u{feff}').replace("\r\n", "\n").into(),
+            );
             self.sources.insert(format!("files[{index}].template"), path);
         }
         Ok(())

@@ -39,7 +39,7 @@ impl Spec {
     pub fn parse(text: &str) -> Result<Self, FileError> {
         let document = document(text)?;
         let text = text.trim_start_matches('\u{feff}');
-        let spec = if is_json(text) { from_json(text) } else { from_toml(&document, text.contains("\r\n")) };
+        let spec = if is_json(text) { from_json(text) } else { from_toml(&document) };
         spec.map_err(|Problem { field, template_line, text: problem }| {
             let problem = match problem.rsplit_once(", expected ") {
                 // serde quotes a value of the wrong type, which may be the secret.
@@ -61,7 +61,8 @@ pub fn document(text: &str) -> Result<Value, FileError> {
     if text.len() > FILE_BYTES_MAX {
         return Err(syntax(1, format!("a job file has at most {FILE_BYTES_MAX} bytes")));
     }
-    let text = text.trim_start_matches('\u{feff}');
+    // A multi-line string must not depend on the system that saved the file. An escaped `\r` stays.
+    let text = &text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
     let too_deep =
         |line| syntax(line, format!("tables and lists are nested at most {DEPTH_MAX} levels deep"));
     let document = if is_json(text) {
@@ -110,14 +111,10 @@ fn is_json(text: &str) -> bool {
     text.trim_start().starts_with(['{', '/'])
 }
 
-fn from_toml(document: &Value, has_crlf: bool) -> Result<Spec, Problem> {
+fn from_toml(document: &Value) -> Result<Spec, Problem> {
     // `inf` and `nan` have become null, which would mean that the field is not set.
     if let Some(path) = path_of_null(document) {
         return Err(Problem::new(path.trim_start_matches('.'), "expected a finite number"));
-    }
-    let mut document = document.clone();
-    if has_crlf {
-        normalize_arguments(&mut document);
     }
     from_json(&document.to_string())
 }
@@ -138,45 +135,10 @@ fn path_of_null(value: &Value) -> Option<String> {
 
 fn from_json(text: &str) -> Result<Spec, Problem> {
     let parsed = serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_str(text));
-    let mut spec: Spec = parsed
+    let spec: Spec = parsed
         .map_err(|error| Problem::new(error.path().to_string().trim_matches('.'), message(error.inner())))?;
-    normalize_line_endings(&mut spec);
     spec.validate()?;
     Ok(spec)
-}
-
-/// A script in an argument has the line endings of its file. In any other file, a carriage return is intended.
-fn normalize_arguments(value: &mut Value) {
-    match value {
-        Value::Object(fields) => {
-            for (key, value) in fields {
-                match value {
-                    Value::Array(items) if key.ends_with("args") => items.iter_mut().for_each(replace_crlf),
-                    _ => normalize_arguments(value),
-                }
-            }
-        }
-        Value::Array(items) => items.iter_mut().for_each(normalize_arguments),
-        _ => {}
-    }
-}
-
-fn replace_crlf(value: &mut Value) {
-    if let Value::String(text) = value {
-        *text = text.replace("\r\n", "\n");
-    }
-}
-
-/// Shells and most configuration formats do not accept the line endings of a file that was saved on Windows.
-fn normalize_line_endings(spec: &mut Spec) {
-    let mut texts = vec![&mut spec.command];
-    texts.extend(spec.health.iter_mut().map(|check| &mut check.command));
-    texts.extend(spec.readiness.iter_mut().map(|check| &mut check.command));
-    texts.extend(spec.init.iter_mut().chain(&mut spec.sidecars).map(|member| &mut member.command));
-    texts.extend(spec.files.iter_mut().map(|file| &mut file.template));
-    for text in texts.into_iter().flatten() {
-        *text = text.replace("\r\n", "\n");
-    }
 }
 
 /// Returns serde's message without its position and Rust types, and with a suggestion for an unknown name.
@@ -296,5 +258,19 @@ impl<'de> Visitor<'de> for Probe<'_> {
             }
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn line_ends_of_the_file_are_not_part_of_its_values() {
+        let clean = "name = 'a'\ncommand = \'\'\'one\ntwo\'\'\'\nenv.A = \'\'\'one\ntwo\'\'\'\nenv.B = \"one\\r\\ntwo\"\n";
+        let windows = clean.replace('\n', "\r\n");
+        assert_eq!(Spec::parse(&windows).unwrap(), Spec::parse(clean).unwrap());
+        let expected = serde_json::json!({ "A": "one\ntwo", "B": "one\r\ntwo" });
+        assert_eq!(document(&windows).unwrap()["env"], expected);
     }
 }
