@@ -70,7 +70,7 @@ fn run_reports_the_amounts_when_its_local_cluster_is_too_small() {
     for resources in ["cpus:9999", "foo:1"] {
         let run = call(&scratch, &["run", "--quiet", "--resources", resources, "true"]);
         assert_eq!((run.code, run.stdout.as_str()), (Some(1), ""), "{}", run.stderr);
-        for part in ["the task needs ", resources, "but a local cluster on this machine has cpus:"] {
+        for part in ["the task needs ", resources, "but a local cluster on this machine has ", "disk:"] {
             assert!(run.stderr.contains(part), "{}", run.stderr);
         }
     }

@@ -59,7 +59,7 @@ fn volume_is_created_during_startup_then_grown_restored_and_destroyed() {
 
 #[test]
 fn volume_in_use_names_its_task_and_bad_requests_change_nothing() {
-    let cluster = Cluster::separate(1, &[], &["--local_volumes"]);
+    let cluster = Cluster::separate(1, &[], &["--local_volumes", "--isolation=posix/cpu,posix/mem"]);
     let shell = Shell::of(&cluster);
     shell.output("volumes create data --size 32MB --role db");
     let release = cluster.scratch.join("release");
