@@ -9,8 +9,8 @@ use mesos_api::v1;
 
 use crate::Limits;
 use crate::{
-    Attachment, ContainerClass, ContainerConfig, ContainerState, Launched, Recovered, Signal, Termination,
-    Volume,
+    Attachment, ContainerClass, ContainerConfig, ContainerState, Download, Launched, Recovered, Signal,
+    Termination, Volume,
 };
 
 /// Launches, monitors and destroys containers.
@@ -129,4 +129,15 @@ pub struct ContainerSummary {
     /// The time spent in each state, with the current state last. States before an agent restart are not
     /// included.
     pub states: Vec<(ContainerState, Duration)>,
+    /// The URI that it is fetching, if that has taken some time.
+    pub download: Option<Download>,
+}
+
+impl ContainerSummary {
+    /// Returns the time since the container last pulled an image or fetched a URI, which is zero while it does.
+    pub fn time_since_download(&self) -> Option<Duration> {
+        let downloads = |state| matches!(state, ContainerState::Provisioning | ContainerState::Fetching);
+        let last = self.states.iter().rposition(|(state, _)| downloads(*state))?;
+        Some(self.states.iter().skip(last + 1).map(|(_, spent)| *spent).sum())
+    }
 }

@@ -33,6 +33,7 @@ pub use frame::{DATA_SIZE_MAX, Frame};
 pub use id::Id;
 pub use limits::Limits;
 pub use log::{Log, LogDirectory};
+pub use mesos_fetcher::Download;
 pub use mesos_os::{ExitStatus, Signal};
 pub use metrics::Metrics;
 pub use rotation::{Logs, Rotation};

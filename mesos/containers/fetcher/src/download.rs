@@ -24,6 +24,7 @@ use url::{Position, Url};
 
 use crate::FetchPlan;
 use crate::error::ItemError;
+use crate::progress::Size;
 
 /// The schemes that can be downloaded, and that a redirect can lead to.
 pub(crate) const SCHEMES: [&str; 4] = ["http", "https", "ftp", "ftps"];
@@ -72,9 +73,12 @@ fn server(url: &Url) -> &str {
 }
 
 /// Downloads a URL to a new file.
-pub(crate) async fn download(url: &Url, path: &Path, plan: &FetchPlan) -> Result<(), ItemError> {
+pub(crate) async fn download(url: &Url, path: &Path, plan: &FetchPlan, size: &Size) -> Result<(), ItemError> {
     let stall_timeout = plan.options.stall_timeout;
     let mut body = open(url, plan).await?;
+    if let Some(bytes) = body.size() {
+        size.get_or_init(|| bytes);
+    }
     let file = mesos_os::create_file(path, 0o644).map_err(ItemError::write(path))?;
     let mut file = tokio::fs::File::from_std(file);
     let mut rate = RateMonitor::new(stall_timeout, Instant::now());
@@ -109,6 +113,14 @@ enum Body {
 }
 
 impl Body {
+    /// Returns the announced size. Call it before the first chunk.
+    fn size(&self) -> Option<u64> {
+        match self {
+            Self::Http(response) => response.content_length(),
+            Self::Ftp(retrieval) => retrieval.remaining,
+        }
+    }
+
     async fn chunk(&mut self) -> Result<Option<Bytes>, DownloadError> {
         match self {
             Self::Http(response) => {

@@ -10,6 +10,7 @@ use crate::archive::{self, ArchiveError, ArchiveLimits, Kind};
 use crate::cache::CacheResponse;
 use crate::error::ItemError;
 use crate::item::{Item, PostAction, Source};
+use crate::progress::{Event, Size, report_while};
 use crate::{CacheLink, FetchError, FetchOptions, Proxies, download, local, os};
 
 /// The URIs to fetch and their destination.
@@ -50,7 +51,7 @@ pub fn validate(uris: &[Uri], frameworks_home: Option<&Path>) -> Result<(), Fetc
     uris.iter().try_for_each(|uri| Item::new(uri, frameworks_home).map(drop))
 }
 
-/// Fetches the plan's URIs in order, calling `progress` with a line for the task's log at each step. If the
+/// Fetches the plan's URIs in order, calling `report` at each step and during long transfers. If the
 /// `cache` fails, fetching continues without it.
 ///
 /// # Errors
@@ -64,18 +65,22 @@ pub fn validate(uris: &[Uri], frameworks_home: Option<&Path>) -> Result<(), Fetc
 pub async fn fetch(
     plan: &FetchPlan,
     cache: Option<CacheLink>,
-    mut progress: impl FnMut(&str),
+    mut report: impl FnMut(Event),
 ) -> Result<(), FetchError> {
     let home = plan.options.frameworks_home.as_deref();
     let items: Vec<Item> = plan.uris.iter().map(|uri| Item::new(uri, home)).collect::<Result<_, _>>()?;
     let mut sources = Sources { plan, cache };
     for item in &items {
-        progress(&format!("Fetching '{}'", item.uri));
+        report(Event::Log(format!("Fetching '{}'", item.uri)));
         let failed = |source| FetchError { uri: item.uri.clone(), source };
         let path = place(item, &plan.sandbox).map_err(failed)?;
-        let how = sources.obtain(item, &path).await.map_err(failed)?;
-        let what = post_process(item, &path, plan).await.map_err(failed)?;
-        progress(&format!("Fetched '{}' to '{}'{how}{what}", item.uri, path.display()));
+        let size = Size::new();
+        let work = async {
+            let how = sources.obtain(item, &path, &size).await?;
+            Ok((how, post_process(item, &path, plan).await?))
+        };
+        let (how, what) = report_while(work, &item.uri, &path, &size, &mut report).await.map_err(failed)?;
+        report(Event::Log(format!("Fetched '{}' to '{}'{how}{what}", item.uri, path.display())));
     }
     Ok(())
 }
@@ -103,8 +108,10 @@ struct Sources<'a> {
 impl Sources<'_> {
     /// Fetches the file to `path`. Returns a suffix for the progress line that describes how the cache was
     /// used.
-    async fn obtain(&mut self, item: &Item, path: &Path) -> Result<&'static str, ItemError> {
-        let Some(uri) = item.cache_key.clone() else { return self.transfer(item, path).await.map(|()| "") };
+    async fn obtain(&mut self, item: &Item, path: &Path, size: &Size) -> Result<&'static str, ItemError> {
+        let Some(uri) = item.cache_key.clone() else {
+            return self.transfer(item, path, size).await.map(|()| "");
+        };
         let to = path.to_owned();
         let response = self.with_cache(move |cache| cache.lookup(&uri, &to)).await;
         if response == Some(CacheResponse::Present) && verify(item, path).await.is_ok() {
@@ -112,7 +119,7 @@ impl Sources<'_> {
         }
         // The cache may have left a partial file.
         let path = place(item, &self.plan.sandbox)?;
-        self.transfer(item, &path).await?;
+        self.transfer(item, &path, size).await?;
         let is_kept = response == Some(CacheResponse::Wanted)
             && self.with_cache(move |cache| cache.offer(&path)).await == Some(true);
         Ok(if is_kept { " and to the cache" } else { " without the cache" })
@@ -130,11 +137,11 @@ impl Sources<'_> {
         Some(output)
     }
 
-    async fn transfer(&self, item: &Item, path: &Path) -> Result<(), ItemError> {
+    async fn transfer(&self, item: &Item, path: &Path, size: &Size) -> Result<(), ItemError> {
         let options = &self.plan.options;
         match &item.source {
-            Source::Local(from) => local::copy(from, path).await,
-            Source::Web(url) => download::download(url, path, self.plan).await,
+            Source::Local(from) => local::copy(from, path, options.stall_timeout).await,
+            Source::Web(url) => download::download(url, path, self.plan, size).await,
             Source::Hadoop(url) => os::copy_with_hadoop(url, path, options).await,
         }?;
         verify(item, path).await

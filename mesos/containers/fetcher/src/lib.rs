@@ -25,7 +25,7 @@
 //! std::fs::write(&notes, "hello")?;
 //! let uri = Uri { value: notes.display().to_string(), ..Default::default() };
 //! let plan = FetchPlan::new(vec![uri], &sandbox);
-//! fetch(&plan, None, |line| println!("{line}")).await?;
+//! fetch(&plan, None, |event| println!("{event:?}")).await?;
 //! assert_eq!(std::fs::read_to_string(sandbox.join("notes.txt"))?, "hello");
 //! # Ok::<(), Box<dyn std::error::Error>>(()) })?;
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -43,6 +43,7 @@ mod item;
 mod local;
 mod options;
 mod os;
+mod progress;
 
 pub use archive::{ArchiveError, ArchiveLimits, restore_tar, restore_tar_leaving_room};
 pub use cache::{Cache, CacheLink};
@@ -50,3 +51,4 @@ pub use download::Proxies;
 pub use error::FetchError;
 pub use fetch::{FetchPlan, fetch, needs_hadoop, validate};
 pub use options::FetchOptions;
+pub use progress::{Download, Event};

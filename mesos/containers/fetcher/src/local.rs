@@ -3,14 +3,20 @@
 use std::fs::File;
 use std::io;
 use std::path::Path;
+use std::time::Duration;
 
 use crate::error::ItemError;
 use crate::fetch::blocking;
+use crate::progress::unless_stalled;
 
-/// Copies a file and its mode, clearing the setuid, setgid and sticky bits.
-pub(crate) async fn copy(from: &Path, to: &Path) -> Result<(), ItemError> {
+/// Copies a file and its mode, clearing the setuid, setgid and sticky bits. The source may be on a network file
+/// system, so the copy can stall. Its thread then stays blocked.
+pub(crate) async fn copy(from: &Path, to: &Path, stall_timeout: Duration) -> Result<(), ItemError> {
     let paths = (from.to_owned(), to.to_owned());
-    let copied = blocking(move || copy_file(&paths.0, &paths.1)).await;
+    let copied = unless_stalled(blocking(move || copy_file(&paths.0, &paths.1)), to, stall_timeout).await;
+    let copied = copied.unwrap_or_else(|| {
+        Err(io::Error::new(io::ErrorKind::TimedOut, format!("the copy stalled for {stall_timeout:?}")))
+    });
     copied.map_err(|source| ItemError::Copy { from: from.to_owned(), to: to.to_owned(), source })
 }
 

@@ -19,7 +19,7 @@ pub struct FetchOptions {
     pub verify_tls: bool,
     /// The directory that contains `bin/hadoop`. Falls back to `HADOOP_HOME`, then to `PATH`.
     pub hadoop_home: Option<PathBuf>,
-    /// Timeout for the Hadoop client, per URI.
+    /// The Hadoop client fails if its output does not grow for this period.
     pub hadoop_timeout: Duration,
 }
 

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use mesos_containerizer_api::{ContainerConfig, ContainerError, ExitStatus, Frame, Id, Logs, Volume};
-use mesos_fetcher::{CacheLink, FetchPlan};
+use mesos_fetcher::{CacheLink, Event, FetchPlan};
 use mesos_windows::Job;
 use mesos_windows::command::Spec;
 use stout::error::chain;
@@ -117,7 +117,12 @@ impl Launch {
                 let _ = stderr.write_all(format!("{line}\n").as_bytes());
             }
         };
-        let fetched = mesos_fetcher::fetch(&plan, cache, &mut log).await.map_err(|error| chain(&error));
+        let report = |event: Event| {
+            if let Event::Log(line) = event {
+                log(&line);
+            }
+        };
+        let fetched = mesos_fetcher::fetch(&plan, cache, report).await.map_err(|error| chain(&error));
         fetched.inspect_err(|problem| log(problem)).map_err(|problem| self.failed(problem))
     }
 

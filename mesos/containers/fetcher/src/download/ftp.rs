@@ -43,7 +43,7 @@ pub(super) struct Retrieval {
     /// `None` once it has ended.
     data: Option<Stream>,
     /// The number of bytes still expected, if the server reported the size.
-    remaining: Option<u64>,
+    pub(super) remaining: Option<u64>,
 }
 
 impl Retrieval {

@@ -301,7 +301,8 @@ async fn credentials_go_only_to_their_server_and_are_never_shown() {
     let uris = ["direct", "same", "other", "missing"]
         .map(|name| uri(format!("http://me:s%40cret@{address}/{name}")));
     let mut log = String::new();
-    let error = fetch(&sandbox.plan(uris.into()), None, |line| log.push_str(line)).await.unwrap_err();
+    let error =
+        fetch(&sandbox.plan(uris.into()), None, |event| log += &format!("{event:?}")).await.unwrap_err();
     let basic = "Basic bWU6c0BjcmV0";
     assert_eq!(["direct", "same", "other"].map(|name| sandbox.read(name)), [basic, basic, "none"]);
     assert!(chain(&error).starts_with(&format!("failed to fetch 'http://***@{address}/missing'")));

@@ -1,13 +1,15 @@
 //! The fetch stage, which downloads URIs as the container's user.
 
+use std::fs::File;
 use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::fs::FileExt;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::process::{ExitCode, Stdio};
 
 use mesos_api::v1::CommandInfo;
-use mesos_fetcher::{CacheLink, FetchPlan, fetch};
+use mesos_fetcher::{CacheLink, Download, Event, FetchPlan, fetch};
 use nix::sys::signal::SigSet;
 use nix::unistd::fchdir;
 
@@ -67,17 +69,31 @@ fn run(directory: &ContainerDir) -> Result<(), HelperError> {
     // The owner of the parent sandbox can replace this directory at any time.
     let entered = open_directory(&spec.sandbox).and_then(|sandbox| Ok(fchdir(sandbox)?));
     entered.map_err(|source| HelperError::EnterSandbox { path: spec.sandbox.clone(), source })?;
+    // The user has no access to this directory. The fetch does not depend on the file.
+    let progress = File::create(directory.file(ContainerDir::DOWNLOAD)).ok();
     User::of_fetcher(spec.user.as_deref(), spec.workload_isolation())?.assume(None)?;
     exit_with_parent()?;
-    fetch_uris(&spec, &command)
+    fetch_uris(&spec, &command, progress.as_ref())
 }
 
-fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), HelperError> {
+fn fetch_uris(spec: &Spec, command: &CommandInfo, progress: Option<&File>) -> Result<(), HelperError> {
     let plan =
         FetchPlan { options: spec.fetcher.clone(), ..FetchPlan::new(command.uris.clone(), Path::new(".")) };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(HelperError::RunFetcher)?;
     let cache = io::stdin().as_fd().try_clone_to_owned().ok().map(|input| CacheLink::new(input.into()));
-    let fetched = runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}")));
+    let fetched = runtime.block_on(fetch(&plan, cache, |event| match (event, progress) {
+        (Event::Log(line), _) => eprintln!("{line}"),
+        (Event::Progress(download), Some(file)) => drop(write_progress(file, &download)),
+        (Event::Progress(_), None) => {}
+    }));
+    // A stalled copy leaves a blocked thread.
+    runtime.shutdown_background();
     fetched.map_err(|error| HelperError::Fetch(error.cause_first()))
+}
+
+fn write_progress(file: &File, download: &Download) -> io::Result<()> {
+    let text = serde_json::to_vec(download)?;
+    file.write_all_at(&text, 0)?;
+    file.set_len(text.len() as u64)
 }

@@ -63,6 +63,7 @@ impl ContainerizerProcess {
             stand_in: false,
             log_directory: launch.log_directory.clone(),
             states: timeline.spent(now),
+            download: None,
         };
         self.containers.values().map(summary).collect()
     }

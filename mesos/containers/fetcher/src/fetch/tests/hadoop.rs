@@ -36,7 +36,7 @@ async fn failing_hung_or_missing_client_is_reported() {
     assert!(problem(&plan(&sandbox, "true")).await.ends_with("did not copy anything"));
     let mut plan = plan(&sandbox, "sleep 600");
     plan.options.hadoop_timeout = Duration::from_millis(50);
-    assert!(problem(&plan).await.ends_with("timed out after 50ms"));
+    assert!(problem(&plan).await.ends_with("made no progress for 50ms"));
     plan.options.hadoop_home = Some("/no/such/home".into());
     assert!(problem(&plan).await.contains("see --hadoop_home"));
 }

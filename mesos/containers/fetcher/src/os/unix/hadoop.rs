@@ -14,6 +14,7 @@ use tokio::time::timeout;
 
 use crate::FetchOptions;
 use crate::error::ItemError;
+use crate::progress::unless_stalled;
 
 /// Prefixes of variables hidden from the client. The agent's settings may contain secrets, and the task's
 /// user can read the client's environment.
@@ -30,7 +31,7 @@ pub(crate) enum HadoopError {
     Exit(ExitStatus),
     #[error("did not copy anything")]
     NoOutput,
-    #[error("timed out after {0:?}")]
+    #[error("made no progress for {0:?}")]
     Timeout(Duration),
 }
 
@@ -42,18 +43,18 @@ pub(crate) async fn copy(url: &str, path: &Path, options: &FetchOptions) -> Resu
         Client(command(&program, url, path).spawn().map_err(HadoopError::Start).map_err(failed)?);
     let errors =
         client.0.stderr.take().map(|errors| tokio::spawn(forward(errors, url.to_owned(), io::stderr())));
-    let ended = timeout(options.hadoop_timeout, client.0.wait()).await;
+    let ended = unless_stalled(client.0.wait(), path, options.hadoop_timeout).await;
     drop(client);
     if let Some(errors) = errors {
         // A process that the client left behind can hold the pipe open.
         let _ = timeout(Duration::from_secs(1), errors).await;
     }
     match ended {
-        Ok(Ok(status)) if !status.success() => Err(failed(HadoopError::Exit(status))),
-        Ok(Ok(_)) if !path.exists() => Err(failed(HadoopError::NoOutput)),
-        Ok(Ok(_)) => Ok(()),
-        Ok(Err(error)) => Err(failed(HadoopError::Wait(error))),
-        Err(_) => Err(failed(HadoopError::Timeout(options.hadoop_timeout))),
+        Some(Ok(status)) if !status.success() => Err(failed(HadoopError::Exit(status))),
+        Some(Ok(_)) if !path.exists() => Err(failed(HadoopError::NoOutput)),
+        Some(Ok(_)) => Ok(()),
+        Some(Err(error)) => Err(failed(HadoopError::Wait(error))),
+        None => Err(failed(HadoopError::Timeout(options.hadoop_timeout))),
     }
 }
 
