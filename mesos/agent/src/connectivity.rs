@@ -53,8 +53,8 @@ impl AgentProcess {
     }
 
     fn schedule_probe(&mut self, cx: &mut Context<Self>) {
-        let delay = match self.workload.phase() {
-            Phase::Running if !self.connectivity.is_cut => self.registration.ping_timeout / LATE_PING_DIVISOR,
+        let delay = match self.registration.ping_timeout() {
+            Some(timeout) if !self.connectivity.is_cut => timeout / LATE_PING_DIVISOR,
             _ => Duration::ZERO,
         };
         self.connectivity.probe = Some(cx.spawn_timer(delay.max(PROBE_INTERVAL), Self::probe_master));
@@ -80,7 +80,7 @@ impl AgentProcess {
             Err(_) => {}
             Ok(()) if was_cut => {
                 info!(%master, "the master is reachable again; reregistering");
-                return self.detected(cx, self.leader.clone());
+                return self.reregister(cx);
             }
             Ok(()) => self.warn_of_silence(cx),
         }

@@ -35,6 +35,7 @@ impl AgentProcess {
                 self.begin_run_job(cx, RunJob::Files { key, files });
             }
             Effect::Destroy(container) => self.destroy(cx, &container),
+            Effect::InspectDownloads(run) => self.inspect_downloads(cx, run),
             Effect::Watch(run) => self.watch(cx, run),
             Effect::Send { framework, executor, link, event } => {
                 self.send_event(cx, &framework, &executor, &link, &event);
@@ -93,7 +94,7 @@ impl AgentProcess {
             }
             Effect::UpdateResources(message) => self.send_to_master(cx, &*message),
             Effect::OperationStatus(message) => self.send_to_master(cx, &*message),
-            Effect::Reregister => self.detected(cx, self.leader.clone()),
+            Effect::Reregister => self.reregister(cx),
             Effect::ToProvider(id, message) => self.send_to_provider(id, message),
             Effect::Count(count) => {
                 if let Some(metrics) = &self.metrics {
@@ -239,7 +240,7 @@ impl AgentProcess {
                     && executor.state == mesos_workload::ExecutorState::Registering
             };
             let all = agent.workload.frameworks().values().flat_map(|framework| framework.executors.values());
-            if !agent.recovered && all.into_iter().any(|executor| missing(executor)) {
+            if all.into_iter().any(|executor| missing(executor)) {
                 agent.reconnect_executor(cx, pid);
             }
         });

@@ -16,17 +16,21 @@ const DEFAULT_MEM: u64 = 1024;
 const DEFAULT_DISK: u64 = 10 * 1024;
 const DEFAULT_PORTS: &str = "[31000-32000]";
 
+/// The resources of an agent.
+pub(crate) struct AgentResources {
+    pub(crate) all: Resources,
+    /// Those whose amounts come from the host.
+    pub(crate) detected: Resources,
+}
+
 /// Parses `--resources` and adds detected values for the standard resources that it omits.
 ///
 /// # Errors
 ///
 /// Fails if the text cannot be parsed.
-pub(crate) fn resources(
-    text: Option<&str>,
-    default_role: &str,
-    work_dir: &Path,
-) -> Result<Resources, ResourceError> {
-    complete(text.unwrap_or_default(), default_role, || Detected::detect(work_dir))
+pub(crate) fn resources(flags: &AgentFlags) -> Result<AgentResources, ResourceError> {
+    let text = flags.resources.as_deref().unwrap_or_default();
+    complete(text, &flags.default_role, || Detected::detect(&flags.work_dir))
 }
 
 /// Returns the `gpus` of `--resources`, or `None` if it omits them.
@@ -72,8 +76,9 @@ fn complete(
     text: &str,
     default_role: &str,
     detected: impl FnOnce() -> Detected,
-) -> Result<Resources, ResourceError> {
-    let mut all = Resources::parse(text, default_role)?;
+) -> Result<AgentResources, ResourceError> {
+    let given = Resources::parse(text, default_role)?;
+    let mut added = Resources::new();
     let detected = detected();
     let usable = |total: Option<u64>, reserved: u64, default: u64| match total {
         Some(total) if total / 2 > reserved => total - reserved,
@@ -86,11 +91,14 @@ fn complete(
         ("disk", usable(detected.disk, RESERVED_DISK, DEFAULT_DISK).to_string()),
         ("ports", DEFAULT_PORTS.to_owned()),
     ] {
-        if !is_given(text, name) && all.named(name).is_empty() {
-            all += Resources::parse(&format!("{name}:{value}"), default_role)?;
+        if !is_given(text, name) && given.named(name).is_empty() {
+            added += Resources::parse(&format!("{name}:{value}"), default_role)?;
         }
     }
-    Ok(all)
+    Ok(AgentResources {
+        detected: added.filter(|resource| resource.name().as_str() != "ports"),
+        all: given + added,
+    })
 }
 
 #[cfg(test)]
@@ -98,7 +106,7 @@ mod tests {
     use super::*;
 
     fn check(text: &str, detected: Detected, expected: &str) {
-        let all = complete(text, "*", || detected).unwrap();
+        let all = complete(text, "*", || detected).unwrap().all;
         assert_eq!(all, Resources::parse(expected, "*").unwrap(), "{text}: {all}");
     }
 
@@ -108,6 +116,8 @@ mod tests {
         check("", big, "cpus:8;mem:15360;disk:94880;ports:[31000-32000]");
         check("cpus:2", big, "cpus:2;mem:15360;disk:94880;ports:[31000-32000]");
         check("cpus(web):2;mem:5;disk:7;ports:[1-2]", big, "cpus(web):2;mem:5;disk:7;ports:[1-2]");
+        let detected = complete("cpus:2;mem:5", "*", || big).unwrap().detected;
+        assert_eq!(detected, "disk:94880".parse().unwrap());
         let small = Detected { cpus: Some(1.0), mem: Some(1000), disk: Some(8000) };
         check("", small, "cpus:1;mem:500;disk:4000;ports:[31000-32000]");
         let unknown = Detected { cpus: None, mem: None, disk: None };

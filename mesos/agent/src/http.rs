@@ -125,6 +125,13 @@ fn install_containers(cx: &mut Context<AgentProcess>) {
         .help("Returns the command line of a task as JSON. Query parameters: framework_id, task_id.");
     serve(cx, route, endpoints::task_command);
 
+    let route = read_only("/task-download")
+        .operations(&[get_json("TaskDownload").required_query(&["framework_id", "task_id"])])
+        .help(
+            "Returns the progress of the URI that a task waits for. Query parameters: framework_id, task_id.",
+        );
+    serve(cx, route, endpoints::task_download);
+
     let help = "Returns the containerizer's pending operations and the time that each container spent in \
                 each state.";
     let route = read_only("/containerizer/debug").operations(&[get_json("ContainerizerDebug")]).help(help);

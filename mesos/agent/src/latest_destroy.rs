@@ -5,13 +5,13 @@
 
 use libprocess::{Context, Node};
 use mesos_api::v1::offer::operation::Type;
+use mesos_workload::registration::QUEUED_MESSAGES_MAX;
 use mesos_workload::{File, Input, Layout};
 use rand::RngExt;
 use tracing::warn;
 
 use crate::disk;
 use crate::process::AgentProcess;
-use crate::v0::WAITING_MAX;
 
 const UUID_BYTES: usize = 16;
 
@@ -59,9 +59,9 @@ impl AgentProcess {
 
     /// Applies a message of the master, once each DESTROY up to it is checkpointed.
     pub(crate) fn step_in_order(&mut self, cx: &mut Context<Self>, input: Input) {
-        if self.latest_destroy.held.len() >= WAITING_MAX {
+        if self.latest_destroy.held.len() >= QUEUED_MESSAGES_MAX {
             warn!("too many messages wait for a checkpoint; reregistering");
-            return self.detected(cx, self.leader.clone());
+            return self.reregister(cx);
         }
         self.latest_destroy.held.push(input);
         self.release_held(cx);

@@ -59,7 +59,6 @@ mod secret_store;
 mod security;
 mod start;
 mod task_status;
-mod unregistration;
 mod updates;
 mod usage;
 mod v0;

@@ -22,7 +22,6 @@ use crate::process::AgentProcess;
 pub(crate) struct Recovery {
     pub(crate) initial_effects: Vec<Effect>,
     pub(crate) streams: Vec<(TaskKey, Stream, PathBuf)>,
-    pub(crate) changed: bool,
 }
 
 /// An error restoring the agent's state at startup.
@@ -89,7 +88,7 @@ pub(crate) async fn recover(
         let file = updates_file(workload, &key)?;
         Some((key, stream, file))
     });
-    Ok(Recovery { initial_effects, streams: streams.collect(), changed: recovered.changed })
+    Ok(Recovery { initial_effects, streams: streams.collect() })
 }
 
 /// Adds discovered GPUs, unless the agent has run without any. They would change which frameworks get its offers.
@@ -102,7 +101,7 @@ fn add_gpus(workload: &mut Workload, gpus: &Resources, earlier: Option<&AgentInf
     }
     warn!(
         "not offering the discovered GPUs, because this agent has run without them; to offer them, add {gpus} to \
-         --resources, and restart it with --reconfiguration_policy=additive"
+         --resources"
     );
 }
 

@@ -229,6 +229,13 @@ impl AgentProcess {
         }
     }
 
+    pub(crate) fn inspect_downloads(&self, cx: &mut Context<Self>, run: RunKey) {
+        cx.spawn(self.containerizer.container(&run.container), move |agent, cx, found| {
+            let since_download = found.ok().flatten().and_then(|container| container.time_since_download());
+            agent.step(cx, Input::DownloadsInspected { run, since_download });
+        });
+    }
+
     /// Notifies the model when the run's container terminates.
     pub(crate) fn watch(&mut self, cx: &mut Context<Self>, run: RunKey) {
         let ended = self.containerizer.wait(&run.container);

@@ -13,6 +13,7 @@ use mesos_api::internal::{
 };
 use mesos_api::v1::{ExecutorId, FrameworkId, executor};
 use mesos_updates::{TaskKey, Uuid};
+use mesos_workload::registration::{self, Confirmation};
 use mesos_workload::{Input, Link, Phase, Subscription};
 use tracing::{info, warn};
 
@@ -20,13 +21,15 @@ use crate::disk;
 use crate::effects::send_to;
 use crate::process::AgentProcess;
 
-/// The maximum number of master messages to queue while the agent ID is being checkpointed.
-pub(crate) const WAITING_MAX: usize = 100_000;
-
 /// Installs all message handlers.
 pub(crate) fn install(cx: &mut Context<AgentProcess>) {
-    cx.install(|agent, cx, from, message: SlaveRegisteredMessage| agent.registered(cx, from, message));
-    cx.install(|agent, cx, from, message: SlaveReregisteredMessage| agent.reregistered(cx, from, message));
+    cx.install(|agent, cx, from, message: SlaveRegisteredMessage| {
+        agent.confirmed(cx, from, Confirmation::new(message.slave_id, message.connection, Vec::new()));
+    });
+    cx.install(|agent, cx, from, message: SlaveReregisteredMessage| {
+        let confirmation = Confirmation::new(message.slave_id, message.connection, message.reconciliations);
+        agent.confirmed(cx, from, confirmation);
+    });
     cx.install(|agent, cx, from, message: PingSlaveMessage| agent.pinged(cx, from, message.connected));
     cx.install(|agent, cx, from, message: ShutdownMessage| agent.handle_shutdown(cx, from, message));
     cx.install(|agent, cx, from, message: VolumesClaimedMessage| agent.volumes_claimed(cx, from, message));
@@ -140,15 +143,8 @@ fn some_pid(pid: Option<String>) -> Option<String> {
 impl AgentProcess {
     /// Handles a message from the master, ignoring it unless the sender is the leader.
     fn handle_master_message(&mut self, cx: &mut Context<Self>, from: &Upid, input: impl FnOnce() -> Input) {
-        if !self.is_leader(from) {
-            return;
-        }
-        // The master considers the agent registered once it sends the confirmation, so queue its messages
-        // until the agent ID is checkpointed.
-        if self.registration.confirmed.is_some() && self.registration.waiting.len() < WAITING_MAX {
-            self.registration.waiting.push(input());
-        } else {
-            self.step_in_order(cx, input());
+        if self.is_leader(from) {
+            self.step_registration(cx, registration::Input::Message(Box::new(input())));
         }
     }
 

@@ -89,7 +89,7 @@ fn agent_shrunk_below_its_task_usage_keeps_the_tasks() {
     cluster.restart_agent(0);
     assert!(!cluster.agent_daemon(0).wait().success());
     let log = cluster.agent_daemon(0).log();
-    for part in ["cpus:2 became cpus:1", "attribute rack:b is new", "`--reconfiguration_policy=any`"] {
+    for part in ["'cpus' decreased from 2 to 1", "`--reconfiguration_policy=any`"] {
         assert!(log.contains(part), "{log}");
     }
     cluster.configure_agent(0, &["--reconfiguration_policy=any"]);

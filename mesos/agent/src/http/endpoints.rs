@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 
 use super::containers::{self, ContainerFilter, ListedContainer};
 use super::state_json::StateJson;
-use super::view::{VIEW, Visibility};
+use super::view::{VIEW, Visibility, root};
 use super::{ErrorResponse, common};
 use crate::process::AgentProcess;
 use crate::usage::usage;
@@ -45,8 +45,41 @@ pub(super) async fn flags(agent: Pid<AgentProcess>, request: Request) -> Result<
     is_get(&request)?;
     let view = common::view(&agent).await?;
     common::allowed(&view, &request, Action::ViewFlags).await?;
-    let flags = json!({ "flags": mesos_daemon::security::effective_flags(&view.setup.flags) });
+    let mut flags = json!({ "flags": mesos_daemon::security::effective_flags(&view.setup.flags) });
+    if let Some(unenforced) = &view.setup.unenforced {
+        flags["unenforced"] = unenforced.as_str().into();
+    }
     Ok(json_response(&request, flags.to_string().into_bytes()))
+}
+
+/// Returns the framework ID and the task ID in the query.
+fn task_of(request: &Request) -> Result<(&str, &str), ErrorResponse> {
+    let ids = request.query.get("framework_id").zip(request.query.get("task_id"));
+    ids.ok_or_else(|| Response::bad_request("Expecting 'framework_id' and 'task_id'"))
+}
+
+/// Returns a download in the container of a task's executor, or in one that is nested in it. Requires access to
+/// the sandbox, whose `stderr` also names the URI.
+pub(super) async fn task_download(
+    agent: Pid<AgentProcess>,
+    request: Request,
+) -> Result<Response, ErrorResponse> {
+    is_get(&request)?;
+    let (framework, task) = task_of(&request)?;
+    let view = common::view(&agent).await?;
+    let approvers = common::approvers(&view, &request, &[Action::AccessSandbox]).await?;
+    let owner = view.workload.frameworks().get(framework).and_then(|framework| {
+        let executor = framework.executor_of(task)?;
+        let object =
+            || Object::any().with_framework(framework.info.clone()).with_executor(executor.info.clone());
+        approvers.allow(Action::AccessSandbox, object).then_some(&executor.container_id)
+    });
+    let containers = view.containerizer.containers().await.map_err(|error| common::failed(&error))?;
+    let download = containers
+        .into_iter()
+        .filter(|container| Some(root(&container.container_id)) == owner)
+        .find_map(|container| container.download);
+    Ok(json_response(&request, json!({ "download": download }).to_string().into_bytes()))
 }
 
 /// Requires access to the sandbox, because a command line can be as sensitive as the task's output.
@@ -55,11 +88,7 @@ pub(super) async fn task_command(
     request: Request,
 ) -> Result<Response, ErrorResponse> {
     is_get(&request)?;
-    let (framework, task) = request
-        .query
-        .get("framework_id")
-        .zip(request.query.get("task_id"))
-        .ok_or_else(|| Response::bad_request("Expecting 'framework_id' and 'task_id'"))?;
+    let (framework, task) = task_of(&request)?;
     let view = common::view(&agent).await?;
     let approvers = common::approvers(&view, &request, &[Action::AccessSandbox]).await?;
     let frameworks = view.workload.frameworks().values().chain(view.workload.completed_frameworks());

@@ -14,6 +14,7 @@ use crate::master::Received;
 tests![
     executor_survives_an_agent_crash_and_no_update_is_lost,
     executor_that_does_not_reregister_is_destroyed,
+    task_of_a_late_executor_keeps_running_and_can_be_killed,
     framework_without_checkpoint_loses_its_executors,
     executor_that_died_during_the_restart_is_detected,
     changed_agent_does_not_start,
@@ -72,8 +73,10 @@ fn executor_survives_an_agent_crash_and_no_update_is_lost() {
 fn executor_that_does_not_reregister_is_destroyed() {
     run(|mut fixture| async move {
         crashed(&mut fixture, true).await;
-        let flags =
-            AgentFlags { executor_reregistration_timeout: Duration::from_millis(300), ..fixture.flags() };
+        let flags = AgentFlags {
+            executor_reregistration_timeout: Some(Duration::from_millis(300)),
+            ..fixture.flags()
+        };
         let agent = fixture.agent(flags).await;
         reregistered(&mut fixture).await;
         let running = fixture.master.update().await;
@@ -81,6 +84,23 @@ fn executor_that_does_not_reregister_is_destroyed() {
         let update = fixture.master.update().await;
         assert_eq!(update.status.state(), TaskState::TaskLost);
         assert_eq!(update.status.reason(), Reason::ExecutorReregistrationTimeout);
+        agent.stop().await;
+    });
+}
+
+fn task_of_a_late_executor_keeps_running_and_can_be_killed() {
+    run(|mut fixture| async move {
+        crashed(&mut fixture, true).await;
+        let flags = AgentFlags { executor_shutdown_grace_period: Duration::ZERO, ..fixture.flags() };
+        let agent = fixture.agent(flags).await;
+        assert_eq!(reregistered(&mut fixture).await.tasks[0].state(), TaskState::TaskRunning);
+        let running = fixture.master.update().await;
+        assert_eq!(running.latest_state, Some(TaskState::TaskRunning as i32));
+        fixture.master.acknowledge(&agent_pid(&agent), &running);
+        let (framework_id, task_id) = (running.framework_id, running.status.task_id);
+        let kill = mesos_api::internal::KillTaskMessage { framework_id, task_id, kill_policy: None };
+        fixture.master.send(&agent_pid(&agent), kill);
+        assert_eq!(fixture.master.update().await.status.state(), TaskState::TaskKilled);
         agent.stop().await;
     });
 }
@@ -122,8 +142,11 @@ fn changed_agent_does_not_start() {
         fixture.registered().await;
         until(|| fixture.work_dir().join("meta/slaves/latest").exists()).await;
         fixture.crash().await;
-        let flags =
-            AgentFlags { resources: Some("cpus:3;mem:1024;disk:1024;ports:[]".into()), ..fixture.flags() };
+        let flags = AgentFlags {
+            resources: Some("cpus:3;mem:1024;disk:1024;ports:[]".into()),
+            reconfiguration_policy: "equal".into(),
+            ..fixture.flags()
+        };
         let error = fixture.try_agent(flags).await.unwrap_err();
         assert!(matches!(error, StartError::Recovery { .. }));
         let text = error.to_string();

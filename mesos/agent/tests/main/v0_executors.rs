@@ -154,7 +154,7 @@ fn v0_executor_reregisters_after_an_agent_crash() {
         assert_eq!(v0_executor.next().await, FromAgent::Acknowledged(vec![1; 16]));
         fixture.crash().await;
         let flags =
-            AgentFlags { executor_reregistration_timeout: Duration::from_secs(10), ..fixture.flags() };
+            AgentFlags { executor_reregistration_timeout: Some(Duration::from_secs(10)), ..fixture.flags() };
         let agent = fixture.agent(flags).await;
         let FromAgent::Reconnect(pid) = v0_executor.next().await else {
             panic!("the executor was not asked to reconnect")

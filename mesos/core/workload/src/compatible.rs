@@ -4,6 +4,7 @@
 //! |---|---|
 //! | [`Equal`](Policy::Equal) | None |
 //! | [`Additive`](Policy::Additive) | Adding resources, attributes or a domain; increasing amounts and ranges |
+//! | [`Auto`](Policy::Auto) | The same, and any change of the amounts that are detected on the host |
 //! | [`Any`](Policy::Any) | Anything except the agent's address: hostname, IP address and port |
 //!
 //! Under every policy, reservations and volumes must fit the new resources, which is checked separately. If
@@ -25,17 +26,24 @@ use mesos_resources::{Resource, Resources};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Policy {
     /// Nothing may change.
-    #[default]
     Equal,
     /// Resources and attributes may be added, and ranges may grow.
     Additive,
+    /// Like `Additive`, and detected amounts may also shrink.
+    #[default]
+    Auto,
     /// Resources, attributes and the domain may change in any way.
     Any,
 }
 
 impl Policy {
     /// All policies, from the most restrictive to the most permissive.
-    pub const ALL: [Policy; 3] = [Policy::Equal, Policy::Additive, Policy::Any];
+    pub const ALL: [Policy; 4] = [Policy::Equal, Policy::Additive, Policy::Auto, Policy::Any];
+
+    /// Returns whether detected amounts may change in any way.
+    pub(crate) fn follows_the_host(self) -> bool {
+        matches!(self, Policy::Auto | Policy::Any)
+    }
 
     /// Returns the policy's name as used in the flag.
     #[must_use]
@@ -43,6 +51,7 @@ impl Policy {
         match self {
             Policy::Equal => "equal",
             Policy::Additive => "additive",
+            Policy::Auto => "auto",
             Policy::Any => "any",
         }
     }
@@ -60,7 +69,7 @@ impl std::str::FromStr for Policy {
     fn from_str(text: &str) -> Result<Self, String> {
         let found = Policy::ALL.into_iter().find(|policy| policy.name() == text);
         found.ok_or_else(|| {
-            format!("unknown reconfiguration policy '{text}': expected 'equal', 'additive' or 'any'")
+            format!("unknown reconfiguration policy '{text}': expected 'equal', 'additive', 'auto' or 'any'")
         })
     }
 }
@@ -110,27 +119,28 @@ fn check_policy(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Re
                 json::to_string(current),
             ))
         }
-        Policy::Additive => additive::check(previous, current),
-        Policy::Any => check_address(policy, previous, current),
+        Policy::Additive | Policy::Auto => {
+            additive::check(previous, current).map_err(|change| not_permitted(policy, &change))
+        }
+        Policy::Any => check_address(previous, current).map_err(|change| not_permitted(policy, &change)),
     }
 }
 
 /// Rejects a changed hostname or port. The master treats an agent with a new hostname as a different agent,
 /// and running executors connect to the old port.
-fn check_address(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
+fn check_address(previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
     if previous.hostname != current.hostname {
-        let text = format!("Hostname changed from {} to {}", previous.hostname, current.hostname);
-        return not_permitted(policy, &text);
+        return Err(format!("Hostname changed from {} to {}", previous.hostname, current.hostname));
     }
     let ports = [previous, current].map(port);
     if ports[0] != ports[1] {
-        return not_permitted(policy, &format!("Port changed from {} to {}", ports[0], ports[1]));
+        return Err(format!("Port changed from {} to {}", ports[0], ports[1]));
     }
     Ok(())
 }
 
-fn not_permitted(policy: Policy, text: &str) -> Result<(), String> {
-    Err(format!("Configuration change not permitted under `{policy}` policy: {text}"))
+fn not_permitted(policy: Policy, change: &str) -> String {
+    format!("Configuration change not permitted under `{policy}` policy: {change}")
 }
 
 /// Returns whether two agent infos are equivalent, regardless of how resources are ordered or split.
@@ -158,6 +168,6 @@ fn port(info: &AgentInfo) -> i32 {
 }
 
 /// Returns a resource without its quantity, for matching resources of the same kind.
-fn kind(resource: &Resource) -> ResourceProto {
+pub(crate) fn kind(resource: &Resource) -> ResourceProto {
     ResourceProto { scalar: None, ranges: None, set: None, ..resource.to_proto() }
 }

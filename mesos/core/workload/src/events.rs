@@ -275,8 +275,17 @@ pub enum Input {
         /// The message payload.
         data: Vec<u8>,
     },
-    /// The executor's registration timeout expired.
-    RegistrationTimeout(RunKey),
+    /// The timer for the executor's registration expired.
+    RegistrationDue(RunKey),
+    /// [`Effect::InspectDownloads`] has completed.
+    DownloadsInspected {
+        /// The executor run.
+        run: RunKey,
+        /// The time since its container last pulled an image or fetched a URI, if it ever did.
+        since_download: Option<Duration>,
+    },
+    /// A disconnected executor's time to return and receive the kill of this task has expired.
+    PendingKillTimeout(RunKey, TaskId),
     /// The executor's shutdown grace period expired.
     ShutdownTimeout(RunKey),
     /// The master requests that all tasks be killed.
@@ -432,6 +441,8 @@ pub enum Effect {
     CheckpointFramework(Vec<File>),
     /// Destroy a container.
     Destroy(ContainerId),
+    /// Look up the downloads of a container, and then apply [`Input::DownloadsInspected`].
+    InspectDownloads(RunKey),
     /// Wait for a recovered container to terminate.
     Watch(RunKey),
     /// Send an event to an executor.

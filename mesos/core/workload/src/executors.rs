@@ -4,19 +4,19 @@ use std::time::Duration;
 
 use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::{
-    ExecutorId, FrameworkId, TaskGroupInfo, TaskId, TaskInfo, TaskState, TaskStatus, executor,
-    task_status::Reason,
+    ExecutorId, FrameworkId, TaskGroupInfo, TaskId, TaskInfo, TaskState, TaskStatus, container_info,
+    executor, task_status::Reason,
 };
 use stout::{Time, duration};
 
 use crate::environment::shutdown_grace_period;
 use crate::events::{Count, Effect, Input, LaunchError, PrepareError, RunKey, Subscription, Termination};
 use crate::launch::run_id;
-use crate::model::{Executor, ExecutorState, Framework, Link, new_task};
+use crate::model::{Executor, ExecutorState, Link, new_task};
 use crate::terminal_status::TerminalStatus;
 use crate::updates::{CheckpointPolicy, StatusDetails};
 use crate::workload::key_of;
-use crate::{File, Phase, Workload, records};
+use crate::{File, LateExecutors, Phase, Workload, records};
 
 impl Workload {
     /// Returns the checkpoint of an executor's connection, if one must be written before
@@ -87,6 +87,7 @@ impl Workload {
         if !is_reregistration {
             self.send_subscribed(framework, executor, &link, out);
         }
+        self.send_pending_kills(&run, out);
         out.push(Effect::Prepare { run, files: Vec::new(), resources, tasks });
     }
 
@@ -115,8 +116,10 @@ impl Workload {
             (ExecutorState::Registering, _) | (ExecutorState::Running, Subscription::Subscribe { .. }) => {
                 Ok(())
             }
+            // A late executor responds to the request of each agent restart that it has missed.
             (ExecutorState::Running, Subscription::Reregister { .. })
-                if self.options.reregistration_retry_interval.is_some() =>
+                if self.options.reregistration_retry_interval.is_some()
+                    || self.options.late_executors == LateExecutors::Keep =>
             {
                 Err(None)
             }
@@ -288,8 +291,7 @@ impl Workload {
         }
         let Some(executor) = self.run_mut(key) else { return };
         // A disconnected executor receives its tasks when it resubscribes.
-        let connected = matches!(executor.link, Link::Http(_) | Link::Pid(_));
-        if executor.state != ExecutorState::Running || !connected {
+        if !executor.is_connected() {
             return;
         }
         let link = executor.link.clone();
@@ -352,13 +354,17 @@ impl Workload {
         let mut tasks: Vec<TaskId> = live.map(|task| task.task_id.clone()).collect();
         tasks.extend(executor.queued.iter().map(|task| task.task_id.clone()));
         let for_command_task = executor.for_command_task;
+        let killed = executor.take_completed_kills();
         let end = TerminalStatus::new(&termination, executor.pending_termination.as_ref());
         let end = end.unwrap_or_else(|| TerminalStatus::never_ran(self.lost_state(&key.framework)));
         out.push(Effect::Count(Count::ExecutorTerminated));
         let terminating = self.framework(&key.framework).is_none_or(|framework| framework.terminating);
         if !terminating {
             for id in &tasks {
-                let update = self.terminal_update(key, id, &end, now);
+                let mut update = self.terminal_update(key, id, &end, now);
+                if killed.contains_key(&id.value) {
+                    update.status.set_state(TaskState::TaskKilled);
+                }
                 self.status_update(update, out);
             }
         }
@@ -434,78 +440,51 @@ impl Workload {
         }
     }
 
-    pub(crate) fn registration_timeout(&mut self, key: &RunKey, out: &mut Vec<Effect>) {
-        let wait = duration::format(self.options.registration_timeout);
-        if self.framework(&key.framework).is_none_or(|framework| framework.terminating) {
+    /// Returns how long a new executor has to register, after the last download of its container.
+    pub(crate) fn registration_timeout(&self, executor: &Executor) -> Duration {
+        let container = executor.info.container.as_ref().or(self.options.default_container_info.as_ref());
+        let is_docker = container.is_some_and(|info| info.r#type() == container_info::Type::Docker);
+        match is_docker && !executor.for_command_task {
+            true => self.options.registration_timeout.saturating_add(self.options.docker_pull_timeout),
+            false => self.options.registration_timeout,
+        }
+    }
+
+    fn unregistered_executor(&self, key: &RunKey) -> Option<&Executor> {
+        let framework = self.framework(&key.framework).filter(|framework| !framework.terminating)?;
+        let executor = framework.executors.get(&key.executor.value)?;
+        let is_awaited =
+            executor.container_id == key.container && executor.state == ExecutorState::Registering;
+        is_awaited.then_some(executor.as_ref())
+    }
+
+    pub(crate) fn registration_due(&self, key: RunKey, out: &mut Vec<Effect>) {
+        if self.unregistered_executor(&key).is_some() {
+            out.push(Effect::InspectDownloads(key));
+        }
+    }
+
+    /// Destroys an executor that has not registered, unless its tasks have waited for a download within the
+    /// timeout. A download has its own limit, which applies when it stalls.
+    pub(crate) fn downloads_inspected(
+        &mut self,
+        key: RunKey,
+        since_download: Option<Duration>,
+        out: &mut Vec<Effect>,
+    ) {
+        let Some(executor) = self.unregistered_executor(&key) else { return };
+        let timeout = self.registration_timeout(executor);
+        let remaining = since_download.map_or(Duration::ZERO, |since| timeout.saturating_sub(since));
+        if !remaining.is_zero() && !executor.queued.is_empty() {
+            out.push(Effect::After(remaining, Box::new(Input::RegistrationDue(key))));
             return;
         }
-        let Some(executor) =
-            self.run_mut(key).filter(|executor| executor.state == ExecutorState::Registering)
-        else {
-            return;
-        };
+        let Some(executor) = self.run_mut(&key) else { return };
         executor.state = ExecutorState::Terminating;
-        let message = format!("Executor did not register within {wait}");
+        let message = format!("Executor did not register within {}", duration::format(timeout));
         executor.pending_termination =
             Some(Termination::by_agent(TaskState::TaskFailed, Reason::ExecutorRegistrationTimeout, message));
-        out.push(Effect::Destroy(key.container.clone()));
-    }
-
-    /// Finishes recovery early once no recovered executor is still expected to reregister.
-    pub(crate) fn finish_recovery_if_all_reregistered(&mut self) {
-        let awaited = |framework: &Framework| {
-            framework.executors.values().any(|executor| executor.state == ExecutorState::Registering)
-        };
-        if self.phase == Phase::Recovering && !self.frameworks.values().any(|framework| awaited(framework)) {
-            self.phase = Phase::Disconnected;
-        }
-    }
-
-    fn count_registering(&self) -> usize {
-        let executors = self.frameworks.values().flat_map(|framework| framework.executors.values());
-        executors.filter(|executor| executor.state == ExecutorState::Registering).count()
-    }
-
-    /// Starts a wait for the recovered executors to reregister.
-    pub(crate) fn await_executors(&mut self, out: &mut Vec<Effect>) {
-        self.awaited_executors = self.count_registering();
-        out.push(Effect::After(self.reregistration_wait(), Box::new(Input::ReregistrationTimeout)));
-    }
-
-    fn reregistration_wait(&self) -> Duration {
-        self.options.reregistration_timeout + self.options.authentication_delay_max
-    }
-
-    pub(crate) fn reregistration_timeout(&mut self, out: &mut Vec<Effect>) {
-        if self.phase != Phase::Recovering {
-            return; // All recovered executors have reregistered; any that is registering now is new.
-        }
-        // Hundreds of executors take longer than one timeout, and killing them would lose healthy tasks.
-        if (1..self.awaited_executors).contains(&self.count_registering()) {
-            return self.await_executors(out);
-        }
-        self.phase = Phase::Disconnected;
-        let wait = duration::format(self.reregistration_wait());
-        let ids: Vec<FrameworkId> = self.frameworks.values().map(|framework| framework.id()).collect();
-        for id in ids {
-            let state = self.gone_state(&id);
-            let Some(framework) = self.framework_mut(&id) else { continue };
-            for executor in framework.executors.values_mut() {
-                if executor.state != ExecutorState::Registering {
-                    continue;
-                }
-                let executor = std::sync::Arc::make_mut(executor);
-                executor.state = ExecutorState::Terminating;
-                let name = &executor.info.executor_id;
-                out.push(Effect::Log(format!(
-                    "killing executor '{name}' of framework {id}, which did not reregister within {wait}"
-                )));
-                let message = format!("Executor did not re-register within {wait}");
-                executor.pending_termination =
-                    Some(Termination::by_agent(state, Reason::ExecutorReregistrationTimeout, message));
-                out.push(Effect::Destroy(executor.container_id.clone()));
-            }
-        }
+        out.push(Effect::Destroy(key.container));
     }
 }
 

@@ -9,6 +9,7 @@ use crate::events::Effect;
 use crate::executors::send;
 use crate::model::ExecutorState;
 use crate::updates::StatusDetails;
+use crate::workload::key_of;
 use crate::{Phase, Workload, records};
 
 const KILLED: &str = "Killed before delivery to the executor";
@@ -50,9 +51,10 @@ impl Workload {
                 self.kill_queued(framework, &id, task, group, now, out);
                 self.stop_if_never_used(framework, &id.value, out);
             }
-            // The executor has not yet reregistered after an agent restart.
-            ExecutorState::Registering => {}
-            ExecutorState::Running => {
+            ExecutorState::Registering | ExecutorState::Running if !executor.is_connected() => {
+                self.defer_kill(key_of(executor), task, kill_policy, out);
+            }
+            ExecutorState::Registering | ExecutorState::Running => {
                 let event =
                     executor::Event::kill(executor::event::Kill { task_id: task.clone(), kill_policy });
                 out.push(send(framework, &id, &link, event));

@@ -420,6 +420,7 @@ impl Workload {
             unaccepted: Default::default(),
             completing: Default::default(),
             commands: Default::default(),
+            pending_kills: Default::default(),
             pending_termination: None,
         };
         // Fill in the framework ID if the executor info omits it.
@@ -435,14 +436,13 @@ impl Workload {
         }
         let effect = self.launch_effect(&executor, run, files, &launch.tasks, launch.group);
         executor.enqueue(&launch.tasks, launch.group);
-        let directory = executor.directory.clone();
+        let (directory, timeout) = (executor.directory.clone(), self.registration_timeout(&executor));
         if let Some(found) = self.framework_mut(framework) {
             found.executors.insert(executor.id().to_owned(), Arc::new(executor));
         }
         out.push(Effect::Attach { run: run_key.clone(), directory });
         out.push(Effect::Launch(Box::new(effect)));
-        let timeout = self.options.registration_timeout;
-        out.push(Effect::After(timeout, Box::new(Input::RegistrationTimeout(run_key))));
+        out.push(Effect::After(timeout, Box::new(Input::RegistrationDue(run_key))));
     }
 
     fn launch_effect(

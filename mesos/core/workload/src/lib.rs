@@ -8,6 +8,7 @@
 //! - [`model`]: the state of frameworks, executors and tasks;
 //! - [`events`]: inputs and effects;
 //! - [`paths`] and [`records`]: the locations and contents of checkpoints;
+//! - [`registration`]: registration with the master, which is a state machine of its own;
 //! - [`recovery`]: recovery after a restart;
 //! - [`compatible`]: the configuration changes that are permitted across a restart;
 //! - [`attributes`]: parsing of agent attributes;
@@ -48,9 +49,11 @@ mod options;
 mod oversubscription;
 pub mod paths;
 mod providers;
+mod reconfiguration;
 pub mod records;
 pub mod recovery;
-mod registration;
+pub mod registration;
+mod reregistration;
 mod resources;
 mod sync;
 mod terminal_status;
@@ -66,11 +69,11 @@ pub use events::{
     Termination, VolumeRemoval,
 };
 pub use model::{Executor, ExecutorState, Framework, Link};
-pub use options::{Options, Program};
+pub use options::{LateExecutors, Options, Program, RECOVERY_TIMEOUT, REREGISTRATION_WAIT};
 pub use paths::Layout;
 pub use providers::{ProviderState, ToProvider};
 pub use records::File;
-pub use registration::Registration;
+pub use registration::RegistrationMessage;
 pub use resources::framework_roles;
 pub use sync::{SYNC_RETRY_WAIT, Sync, volume_changes};
 pub use workload::{Phase, Workload};

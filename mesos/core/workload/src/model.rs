@@ -62,7 +62,7 @@ pub struct PendingLaunch {
 /// The lifecycle state of an executor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ExecutorState {
-    /// Its container is being launched, or it has not subscribed yet.
+    /// Its container is being launched, or it has not subscribed since the agent started.
     Registering,
     /// It has subscribed, although it may be disconnected now.
     Running,
@@ -123,6 +123,8 @@ pub struct Executor {
     pub completing: BTreeSet<String>,
     /// The command line of each task, for display. It is not checkpointed.
     pub commands: BTreeMap<String, std::sync::Arc<str>>,
+    /// The kills that wait for the executor to reconnect, by task ID.
+    pub pending_kills: BTreeMap<String, Option<v1::KillPolicy>>,
     /// The reason that the agent is destroying the container.
     pub pending_termination: Option<Termination>,
 }
@@ -216,6 +218,11 @@ impl Executor {
     /// Returns whether this is the built-in default executor, which runs task groups.
     pub fn is_default(&self) -> bool {
         self.info.r#type() == v1::executor_info::Type::Default
+    }
+
+    /// Returns whether the executor is running and can receive events.
+    pub fn is_connected(&self) -> bool {
+        self.state == ExecutorState::Running && matches!(self.link, Link::Http(_) | Link::Pid(_))
     }
 
     /// Returns whether the task is queued, launched or terminated on this executor.

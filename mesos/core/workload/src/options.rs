@@ -3,6 +3,22 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_api::v1;
+use mesos_resources::Resources;
+
+/// The default of `--recovery_timeout`, ten years. Executors add it to the current time in 64-bit nanoseconds.
+pub const RECOVERY_TIMEOUT: Duration = Duration::from_hours(520 * 7 * 24);
+
+/// How long a restarted agent waits for its executors if `--executor_reregistration_timeout` is unset.
+pub const REREGISTRATION_WAIT: Duration = Duration::from_secs(2);
+
+/// What happens to the executors that have not reregistered when the agent finishes its recovery.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LateExecutors {
+    /// They keep running, and can reregister at any time.
+    Keep,
+    /// They are killed, because `--executor_reregistration_timeout` is set.
+    Kill,
+}
 
 /// An executable and its leading arguments.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -30,9 +46,14 @@ pub struct Options {
     pub endpoint: String,
     /// `--executor_registration_timeout`.
     pub registration_timeout: Duration,
-    /// `--executor_reregistration_timeout`.
+    /// `--docker_pull_timeout`. It extends `registration_timeout` for a custom executor in a Docker container,
+    /// whose image the engine pulls after the launch.
+    pub docker_pull_timeout: Duration,
+    /// How long recovery waits for executors to reregister.
     pub reregistration_timeout: Duration,
-    /// How long an executor's request may wait for authentication. It extends `reregistration_timeout`.
+    /// What happens to executors that take longer.
+    pub late_executors: LateExecutors,
+    /// How long an executor's request may wait for authentication. It extends the waits that end with its death.
     pub authentication_delay_max: Duration,
     /// `--executor_reregistration_retry_interval`.
     pub reregistration_retry_interval: Option<Duration>,
@@ -40,6 +61,8 @@ pub struct Options {
     pub shutdown_grace_period: Duration,
     /// `--recovery_timeout`.
     pub recovery_timeout: Duration,
+    /// The amounts among the agent's resources that were detected on the host.
+    pub detected_resources: Resources,
     /// `--executor_environment_variables`.
     pub environment: Option<BTreeMap<String, String>>,
     /// The environment that executors inherit if `--executor_environment_variables` is unset.
@@ -69,7 +92,7 @@ impl Options {
         self.endpoint.rsplit_once(':').map_or(&*self.endpoint, |(ip, _port)| ip).trim_matches(['[', ']'])
     }
 
-    /// Creates options with the Mesos defaults, for an agent at `endpoint` that uses `work_dir`.
+    /// Creates options with the default settings, for an agent at `endpoint` that uses `work_dir`.
     pub fn new(work_dir: impl Into<PathBuf>, endpoint: &str) -> Self {
         Options {
             work_dir: work_dir.into(),
@@ -79,11 +102,14 @@ impl Options {
             pid: format!("slave(1)@{endpoint}"),
             endpoint: endpoint.to_owned(),
             registration_timeout: Duration::from_secs(60),
-            reregistration_timeout: Duration::from_secs(2),
+            docker_pull_timeout: Duration::from_mins(30),
+            reregistration_timeout: REREGISTRATION_WAIT,
+            late_executors: LateExecutors::Keep,
             authentication_delay_max: Duration::ZERO,
             reregistration_retry_interval: None,
             shutdown_grace_period: Duration::from_secs(5),
-            recovery_timeout: Duration::from_secs(15 * 60),
+            recovery_timeout: RECOVERY_TIMEOUT,
+            detected_resources: Resources::new(),
             environment: None,
             inherited_environment: BTreeMap::new(),
             http_command_executor: false,

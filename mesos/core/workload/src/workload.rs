@@ -13,6 +13,7 @@ use crate::launch::MasterAssumptions;
 use crate::model::{Executor, Framework};
 use crate::operations::TerminalOperation;
 use crate::paths::{Layout, RunId, container_text};
+use crate::reconfiguration::Reconfiguration;
 use crate::sync::{Change, Sync};
 use crate::{Options, ProviderState};
 
@@ -38,6 +39,7 @@ pub struct Workload {
     pub(crate) options: Options,
     pub(crate) layout: Layout,
     pub(crate) info: AgentInfo,
+    pub(crate) reconfiguration: Reconfiguration,
     pub(crate) phase: Phase,
     pub(crate) frameworks: BTreeMap<String, Arc<Framework>>,
     pub(crate) completed: VecDeque<Arc<Framework>>,
@@ -74,6 +76,7 @@ impl Workload {
             layout: Layout::new(&options.work_dir),
             options,
             info,
+            reconfiguration: Reconfiguration::None,
             phase: Phase::Recovering,
             frameworks: BTreeMap::new(),
             completed: VecDeque::new(),
@@ -252,7 +255,11 @@ impl Workload {
             Input::ExecutorMessage { framework, executor, data } => {
                 self.executor_message(&framework, &executor, data, out);
             }
-            Input::RegistrationTimeout(run) => self.registration_timeout(&run, out),
+            Input::RegistrationDue(run) => self.registration_due(run, out),
+            Input::DownloadsInspected { run, since_download } => {
+                self.downloads_inspected(run, since_download, out);
+            }
+            Input::PendingKillTimeout(run, task) => self.pending_kill_timeout(&run, &task, out),
             Input::ShutdownTimeout(run) => self.shutdown_timeout(&run, out),
             Input::Evacuate => self.evacuation = self.evacuation.or(Some(Evacuation::Requested)),
             Input::EvacuationKillTimeout(run) => self.evacuation_kill_timeout(&run, out),
@@ -393,6 +400,7 @@ impl Workload {
         }
         if self.phase == Phase::Disconnected {
             self.info.id = Some(id);
+            self.reconfiguration = Reconfiguration::None;
             self.phase = Phase::Running;
             self.send_resource_update(out);
             self.resend_terminal_statuses(out);

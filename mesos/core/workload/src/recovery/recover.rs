@@ -10,7 +10,7 @@ use super::{
     CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedRun, CheckpointedState,
     CheckpointedTask, RecoveryError,
 };
-use crate::compatible::{Policy, check, check_ip, same};
+use crate::compatible::{Policy, check_ip};
 use crate::events::{Count, Effect, Garbage, Termination};
 use crate::model::{Executor, ExecutorState, Framework, Link};
 use crate::paths::RunId;
@@ -40,8 +40,6 @@ pub struct Recovered {
     pub streams: Vec<(TaskKey, Stream)>,
     /// Whether the previous agent ID is discarded, in which case its `latest` symlink must be removed.
     pub forget_agent: bool,
-    /// Whether the agent info has changed, in which case the master must support agent updates.
-    pub changed: bool,
     /// Reservations and volumes to commit before anything else.
     pub sync: Option<Resources>,
 }
@@ -69,6 +67,15 @@ impl Workload {
         }
         let resources = found.resources.target.clone().unwrap_or_else(|| found.resources.info.clone());
         recovered.sync = found.resources.target;
+        if policy.follows_the_host() {
+            let missing = self.cover_reservations(&resources);
+            if !missing.is_empty() {
+                out.push(Effect::Log(format!(
+                    "the host lacks {missing} of what is reserved on this agent; the reservations and volumes \
+                     are kept, and nothing else of that resource is offered"
+                )));
+            }
+        }
         let configured = self.configured();
         self.total =
             apply_checkpointed(&configured, &resources).map_err(|error| RecoveryError::Resources {
@@ -81,12 +88,8 @@ impl Workload {
         let Some(agent) = found.agent else { return Ok(recovered) };
         let Some(info) = &agent.info else { return Ok(recovered) };
         self.info.id = Some(info.id.clone().unwrap_or_else(|| AgentId { value: agent.id.clone() }));
-        match check_ip(agent.ip.as_deref(), self.options.ip()).and_then(|()| check(policy, info, &self.info))
-        {
-            Ok(()) => {
-                recovered.changed = !same(info, &self.info);
-                self.recover_agent(agent, &mut recovered, out);
-            }
+        match check_ip(agent.ip.as_deref(), self.options.ip()).and_then(|()| self.reconfigure(policy, info)) {
+            Ok(()) => self.recover_agent(agent, &mut recovered, out),
             Err(error) if found.rebooted => {
                 out.push(Effect::Log(format!("starting as a new agent: {error}")));
                 self.info.id = None;
@@ -226,6 +229,7 @@ impl Workload {
             unaccepted: Default::default(),
             completing: Default::default(),
             commands: Default::default(),
+            pending_kills: Default::default(),
             pending_termination: run
                 .never_forked
                 .then(|| Termination { never_ran: true, ..Termination::default() }),

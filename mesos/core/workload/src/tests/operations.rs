@@ -9,7 +9,7 @@ use mesos_resources::Resources;
 
 use super::reservations::{removed_and_created, synced, volume};
 use super::world::{World, framework_id, registered};
-use crate::{Effect, Input, Registration};
+use crate::{Effect, Input, RegistrationMessage};
 
 /// Returns an agent with the `RESOURCE_PROVIDER` capability, which applies operations itself.
 pub(super) fn capable() -> World {
@@ -128,7 +128,7 @@ fn reregistration_includes_resources_that_are_being_committed() {
     let message = reserve(&world, 1);
     apply(&mut world, message.clone());
     world.apply(Input::Disconnected);
-    let Registration::Reregister(known) = world.workload.registration("1.5.0") else { panic!() };
+    let RegistrationMessage::Reregister(known) = world.workload.registration("1.5.0") else { panic!() };
     assert_eq!(known.checkpointed_resources.len(), 1);
     // This operation is not part of the reregistration, so it is ignored.
     apply(&mut world, ApplyOperationMessage { operation_uuid: [2; 16].into(), ..message });

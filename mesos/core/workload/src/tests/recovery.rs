@@ -1,6 +1,8 @@
 //! Tests of recovery after a restart.
 
 mod corruption;
+mod detected_resources;
+mod late_executors;
 
 use std::path::PathBuf;
 
@@ -12,7 +14,10 @@ use super::operations;
 use super::world::{World, aware, executor_id, framework, framework_id, fresh, registered, task};
 use crate::compatible::Policy;
 use crate::recovery::{CheckpointedState, MemoryDisk, Recovered, RecoveryError, read};
-use crate::{Effect, ExecutorState, Input, Layout, Link, Phase, Registration, Termination, records};
+use crate::{
+    Effect, ExecutorState, Input, LateExecutors, Layout, Link, Phase, RegistrationMessage, Termination,
+    records,
+};
 
 /// A model together with an in-memory disk that receives its checkpoints.
 struct Fixture {
@@ -151,7 +156,7 @@ fn running_task_is_recovered() {
     let mut fixture = Fixture::running();
     fixture.update(TaskRunning, 1, false);
     let (mut world, recovered) = fixture.restart(|_| {}).unwrap();
-    assert!(!recovered.changed);
+    assert!(!world.workload.is_reconfigured());
     assert_eq!(recovered.containers.len(), 1);
     assert_eq!(recovered.containers[0].pid, 123);
     assert_eq!(recovered.streams.len(), 1);
@@ -174,14 +179,14 @@ fn running_task_is_recovered() {
     assert_eq!(world.workload.phase(), Phase::Disconnected, "no other executor is expected");
     world.apply(Input::ReregistrationTimeout);
     assert_eq!(world.summary(), [""; 0]);
-    let Registration::Reregister(message) = world.workload.registration("1.5.3") else {
+    let RegistrationMessage::Reregister(message) = world.workload.registration("1.5.3") else {
         panic!("expected a reregistration")
     };
     assert_eq!((message.tasks.len(), message.executor_infos.len(), message.frameworks.len()), (1, 1, 1));
 }
 
 #[test]
-fn executor_that_does_not_reregister_is_destroyed() {
+fn explicit_timeout_destroys_an_executor_that_does_not_reregister() {
     for (aware_of_partitions, state) in [(false, TaskLost), (true, TaskGone)] {
         let mut fixture = Fixture::running();
         if aware_of_partitions {
@@ -189,6 +194,7 @@ fn executor_that_does_not_reregister_is_destroyed() {
             fixture.disk.files.insert(path, record::encode(&aware(framework(true))));
         }
         let (mut world, _) = fixture.restart(|_| {}).unwrap();
+        world.workload.options.late_executors = LateExecutors::Kill;
         world.workload.reconnect(&mut world.effects);
         let run = world.run_key("e");
         world.apply(Input::ReregistrationTimeout);
@@ -203,6 +209,7 @@ fn executor_that_does_not_reregister_is_destroyed() {
 #[test]
 fn slow_authentication_extends_the_wait_for_executors() {
     let (mut world, _) = Fixture::running().restart(|_| {}).unwrap();
+    world.workload.options.late_executors = LateExecutors::Kill;
     world.workload.options.authentication_delay_max = std::time::Duration::from_secs(30);
     world.effects.clear();
     world.workload.reconnect(&mut world.effects);
@@ -220,7 +227,7 @@ fn agent_keeps_waiting_while_executors_reregister() {
     assert_eq!(world.summary(), ["after 2"]);
     assert_eq!(world.workload.phase(), Phase::Recovering);
     world.apply(Input::ReregistrationTimeout);
-    assert_eq!(world.summary(), ["destroy"]);
+    assert_eq!(world.workload.phase(), Phase::Disconnected);
 }
 
 /// Returns the terminal status of a task whose launch was interrupted by a crash. `change` sets how far the

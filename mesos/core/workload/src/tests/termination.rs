@@ -8,7 +8,7 @@ use super::world::{
     World, aware, command_task, executor_id, executor_update, framework, framework_id, registered, resources,
     task, task_id,
 };
-use crate::{Effect, Input, LaunchError, Link, Phase, Registration, Subscription, Termination};
+use crate::{Effect, Input, LaunchError, Link, Phase, RegistrationMessage, Subscription, Termination};
 
 fn exited_with(status: i32) -> Result<Option<Termination>, String> {
     Ok(Some(Termination { status: Some(status), ..Termination::default() }))
@@ -118,7 +118,7 @@ fn executor_is_destroyed_after_the_registration_timeout() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     let run = world.run_key("e");
-    world.apply(Input::RegistrationTimeout(run.clone()));
+    world.apply(Input::DownloadsInspected { run: run.clone(), since_download: None });
     assert_eq!(world.summary(), ["destroy"]);
     world.apply(Input::Terminated { run: run.clone(), termination: exited_with(9) });
     let message = "Executor did not register within 1mins";
@@ -127,8 +127,43 @@ fn executor_is_destroyed_after_the_registration_timeout() {
 
     let mut world = World::running(framework(false), task("t", "e"));
     let run = world.run_key("e");
-    world.apply(Input::RegistrationTimeout(run));
+    world.apply(Input::RegistrationDue(run));
     assert_eq!(world.summary(), [""; 0], "the executor has registered");
+}
+
+#[test]
+fn registration_timeout_starts_after_the_last_download() {
+    let mut world = registered();
+    world.run(framework(false), task("t", "e"));
+    let run = world.run_key("e");
+    for (seconds, expected) in [(0, "after 60"), (45, "after 15"), (60, "destroy")] {
+        world.apply(Input::RegistrationDue(run.clone()));
+        assert_eq!(world.summary(), ["inspect downloads"]);
+        let since_download = Some(std::time::Duration::from_secs(seconds));
+        world.apply(Input::DownloadsInspected { run: run.clone(), since_download });
+        assert_eq!(world.summary(), [expected]);
+    }
+}
+
+#[test]
+fn download_for_a_killed_task_gets_no_more_time() {
+    let mut world = registered();
+    world.run(framework(false), task("t", "e"));
+    let run = world.run_key("e");
+    world.apply(Input::KillTask { framework: run.framework.clone(), task: "t".into(), kill_policy: None });
+    world.apply(Input::DownloadsInspected { run, since_download: Some(std::time::Duration::ZERO) });
+    assert_eq!(world.summary(), ["destroy"]);
+}
+
+#[test]
+fn custom_executor_in_docker_also_gets_the_time_for_its_pull() {
+    use mesos_api::v1::{ContainerInfo, container_info::Type};
+    let mut task = task("t", "e");
+    let container = ContainerInfo { r#type: Type::Docker.into(), ..ContainerInfo::default() };
+    task.executor.as_mut().unwrap().container = Some(container);
+    let mut world = registered();
+    world.run(framework(false), task);
+    assert_eq!(world.summary(), ["launch e", "after 1860"]);
 }
 
 #[test]
@@ -136,7 +171,7 @@ fn launch_failure_does_not_override_an_earlier_termination_reason() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     let run = world.run_key("e");
-    world.apply(Input::RegistrationTimeout(run.clone()));
+    world.apply(Input::DownloadsInspected { run: run.clone(), since_download: None });
     world.apply(Input::Launched {
         run: run.clone(),
         outcome: Err(LaunchError::Container("destroyed".into())),
@@ -301,7 +336,9 @@ fn reregistration_omits_an_acknowledged_task_before_the_acknowledgement_is_check
         world.apply(Input::Forwarded { update: Box::new(executor_update("t", state, forwarded)) });
         let uuid = Uuid::from_slice(&[acknowledged; 16]).unwrap();
         world.apply(Input::Acknowledging { framework: framework_id(), task: task_id("t"), uuid });
-        let Registration::Reregister(message) = world.workload.registration("1.5.0") else { panic!("no id") };
+        let RegistrationMessage::Reregister(message) = world.workload.registration("1.5.0") else {
+            panic!("no id")
+        };
         assert_eq!(message.tasks.len(), reported, "{state:?}, {acknowledged}");
     }
 }

@@ -167,6 +167,7 @@ fn summarize(effect: &Effect) -> Option<String> {
         Effect::Checkpoint { tasks, .. } => format!("checkpoint {}", ids(tasks)),
         Effect::CheckpointFramework(_) => "checkpoint framework".to_owned(),
         Effect::Destroy(_) => "destroy".to_owned(),
+        Effect::InspectDownloads(_) => "inspect downloads".to_owned(),
         Effect::Watch(_) => "watch".to_owned(),
         Effect::Send { event, .. } => format!("send {}", summarize_event(event)),
         Effect::Close(Link::Http(_)) => "close".to_owned(),

@@ -1,7 +1,7 @@
 //! Generates the agent reconfiguration page from a table of the changes that each policy permits. A test
 //! verifies the table against the agent's compatibility check.
 
-// Whether the policies `equal`, `additive` and `any` permit a change.
+// Whether the policies `equal`, `additive` and `any` permit a change. `auto` agrees with `additive`.
 const ALL: [bool; 3] = [true, true, true];
 const ADDITIVE: [bool; 3] = [false, true, true];
 const ANY: [bool; 3] = [false, false, true];
@@ -50,8 +50,9 @@ pub(super) fn page() -> String {
          An agent that restarts with the same `--work_dir` keeps its ID and its running tasks if `--reconfiguration_policy` permits\n\
          the configuration changes. Otherwise it exits immediately and reports what changed and which policy would permit it. No\n\
          state is lost: restart the agent with its previous configuration, or with that policy.\n\n\
+         The default policy is `auto`: it allows what `additive` does, and any change of [detected resources](#detected-resources).\n\
          The table shows which changes each policy allows. A test verifies it against the agent's compatibility check.\n\n\
-         | Setting | Before | After | `equal` | `additive` | `any` |\n\
+         | Setting | Before | After | `equal` | `additive`, `auto` | `any` |\n\
          |---|---|---|---|---|---|\n",
     );
     for (setting, before, after, permitted) in CHANGES {
@@ -68,7 +69,7 @@ pub(super) fn page() -> String {
         \x20 agent and terminates its tasks. Apache Mesos does not record the address, so the first start after migrating from it is\n\
         \x20 not checked.\n\
         * A second `mesos agent` cannot start with the same `--work_dir` while the first is running.\n\
-        * Existing reservations and volumes must fit in the new resources. If one does not, the agent refuses to start and reports\n\
+        * Existing reservations and volumes must fit in the given resources. If one does not, the agent refuses to start and reports\n\
         \x20 it. Restore the resources, or remove the volume and the reservation first.\n\
         * A permitted change never kills tasks. If tasks hold more of a resource than the agent now has, they keep running, and that\n\
         \x20 resource is not offered until enough of them have terminated.\n\
@@ -76,8 +77,14 @@ pub(super) fn page() -> String {
         \x20 If the attributes changed, frameworks that had declined the agent receive offers for it again.\n\
         * After a host reboot there are no running tasks to preserve, so an agent whose change is not permitted starts as a new\n\
         \x20 agent with a new ID.\n\n\
-        Resources that are not listed in `--resources` are detected at each start and may vary. With the `equal` policy, list all\n\
-        of them explicitly.\n";
+        ## Detected resources\n\n\
+        The agent detects the `cpus`, `mem` and `disk` that `--resources` omits at each start. Under `auto` and `any`, these amounts\n\
+        may grow and shrink:\n\n\
+        * An amount never falls below its reservations and volumes. The agent keeps them, offers nothing else of that resource, and\n\
+        \x20 logs what the host lacks.\n\
+        * A Mesos 1.4 master cannot update an agent. If only detected amounts have changed, the agent registers with its previous\n\
+        \x20 ones. After any other change it exits.\n\n\
+        `equal` and `additive` treat detected amounts like given ones, as Apache Mesos does. With them, list all three explicitly.\n";
     page
 }
 
@@ -94,7 +101,12 @@ mod tests {
     fn policies_match_the_table() {
         for (setting, before, after, permitted) in super::CHANGES {
             let permits = |policy| check(policy, &agent(setting, before), &agent(setting, after)).is_ok();
-            assert_eq!(Policy::ALL.map(permits), permitted, "{setting} from '{before}' to '{after}'");
+            let [equal, additive, any] = permitted;
+            assert_eq!(
+                Policy::ALL.map(permits),
+                [equal, additive, additive, any],
+                "{setting} from '{before}' to '{after}'"
+            );
         }
     }
 
