@@ -13,7 +13,7 @@ use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::service::Evidence;
 use crate::step::Step;
-use crate::task::Task;
+use crate::task::{Phase, Task};
 
 /// The highest number of ready instances in a rollout, and when it was reached.
 #[derive(Clone, Copy, Debug, Default)]
@@ -144,6 +144,17 @@ impl Job {
         } else {
             step.wake_at(deadline);
         }
+    }
+
+    /// Returns whether a new task may be waiting for its image or URIs. Its agent fails a download that stalls.
+    pub(crate) fn has_downloading_task(&self) -> bool {
+        let spec = self.spec();
+        // A task with other containers is also staging while it waits for them, which nothing else limits.
+        let has_downloads =
+            (spec.image.is_some() || !spec.uris.is_empty()) && spec.members().next().is_none();
+        let is_staging =
+            |task: &Task| task.phase == Phase::Staging && task.is_current(self.header.current.revision);
+        has_downloads && self.header.rollout.state.is_active() && self.tasks().any(is_staging)
     }
 
     fn count_healthy_updated_instances(&self) -> usize {

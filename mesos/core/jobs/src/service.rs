@@ -59,7 +59,8 @@ impl Job {
             inventory.poll(drain_lock::POLL_INTERVAL, step);
         }
         let mut is_observing = self.watch_new_tasks(&passes, inventory, step);
-        self.progress.pause_if(passes.current.is_paused, step.now);
+        let may_download = step.is_subscribed && self.has_downloading_task();
+        self.progress.pause_if(passes.current.is_paused || may_download, step.now);
         let mut census = self.census(&passes);
         let rollout_before = self.header.rollout.state;
         self.supervise_rollout(census.ready, inventory, step);

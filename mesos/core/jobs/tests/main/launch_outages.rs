@@ -168,3 +168,14 @@ fn failure_that_is_not_repeated_delays_updates_for_ten_minutes() {
     harness.run(40);
     assert_eq!(outcome(&harness), (RolloutState::Succeeded, 2, 1));
 }
+
+#[test]
+fn rollout_does_not_time_out_during_a_download() {
+    for (command, expected) in [("download", RolloutState::InProgress), ("hang", RolloutState::Failed)] {
+        let mut harness = Harness::new(&["a"]);
+        harness
+            .apply(&format!("command = '{command}'; uris = ['http://h/f']; update.timeout = '20s'"))
+            .run(60);
+        assert_eq!(outcome(&harness).0, expected, "{command}");
+    }
+}

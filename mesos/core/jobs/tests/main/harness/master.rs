@@ -97,6 +97,7 @@ impl Running {
     fn state(&self) -> TaskState {
         match self.command() {
             _ if self.killed_at.is_some() => TaskState::TaskKilling,
+            "download" => TaskState::TaskStaging,
             "hang" => TaskState::TaskStarting,
             _ => TaskState::TaskRunning,
         }
@@ -623,6 +624,9 @@ impl Model {
         let is_unpullable = command == "unpullable" || self.unpullable_commands.contains(&command);
         if is_unpullable || self.condition(agent) == Condition::DiskFull {
             return self.end_task(id, TaskState::TaskFailed, Some(Reason::ContainerLaunchFailed));
+        }
+        if command == "download" {
+            return;
         }
         self.send_status(id, agent, TaskState::TaskStarting, None);
         match &*command {
