@@ -1,10 +1,11 @@
-//! The progress of an agent's image pulls, from its metrics.
+//! The progress of the downloads that a task waits for: its URIs, and the image pulls of its agent.
 
 use std::time::Duration;
 
 use libprocess::http::Method;
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
+use url::form_urlencoded::Serializer;
 
 use super::agent_name::agents;
 use crate::api::Api;
@@ -13,16 +14,47 @@ use crate::output::{plain, size};
 const INTERVAL: Duration = Duration::from_secs(1);
 const QUERY_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Returns a description of an agent's pulls, if it has any and the user may read its metrics.
-pub(super) async fn describe(master: &Api, agent_id: &str) -> Option<String> {
+/// A task that has not started yet.
+pub(super) struct Task<'a> {
+    pub(super) framework_id: &'a str,
+    pub(super) task_id: &'a str,
+}
+
+/// Describes the download of a task, or else the pulls of its agent, if there are any and the user may see them.
+pub(super) async fn describe(master: &Api, agent_id: &str, task: Option<&Task<'_>>) -> Option<String> {
     let query = async {
         let listed = agents(master).await.ok()?;
         let agent =
             listed.iter().find(|it| it.agent_info.id.as_ref().is_some_and(|id| id.value == agent_id))?;
-        let body = master.agent(agent).ok()?.endpoint(Method::GET, "/metrics/snapshot").await.ok()?;
-        from_metrics(&agent.agent_info.hostname, &serde_json::from_slice(&body).ok()?)
+        let (api, hostname) = (master.agent(agent).ok()?, &agent.agent_info.hostname);
+        if let Some(task) = task
+            && let Some(response) = get(&api, &download_path(task)).await
+            && let Some(text) = from_download(hostname, &response["download"])
+        {
+            return Some(text);
+        }
+        from_metrics(hostname, &get(&api, "/metrics/snapshot").await?)
     };
     timeout(QUERY_TIMEOUT, query).await.ok()?
+}
+
+async fn get(agent: &Api, path: &str) -> Option<Value> {
+    serde_json::from_slice(&agent.endpoint(Method::GET, path).await.ok()?).ok()
+}
+
+fn download_path(task: &Task<'_>) -> String {
+    let pairs = [("framework_id", task.framework_id), ("task_id", task.task_id)];
+    format!("/task-download?{}", Serializer::new(String::new()).extend_pairs(pairs).finish())
+}
+
+fn from_download(hostname: &str, download: &Value) -> Option<String> {
+    let uri = download["uri"].as_str()?;
+    let progress = match (download["received_bytes"].as_u64()?, download["size_bytes"].as_u64()) {
+        (received, Some(total)) if received < total => format!("{} of {}", size(received), size(total)),
+        (_, Some(total)) => format!("unpacking {}", size(total)),
+        (received, None) => size(received),
+    };
+    Some(plain(&format!("agent {hostname} is downloading {uri}: {progress}")))
 }
 
 /// Resolves with the next description. It never does without an agent.
@@ -30,7 +62,7 @@ pub(super) async fn next(master: &Api, agent_id: Option<&str>) -> String {
     let Some(agent_id) = agent_id else { return std::future::pending().await };
     loop {
         sleep(INTERVAL).await;
-        if let Some(text) = describe(master, agent_id).await {
+        if let Some(text) = describe(master, agent_id, None).await {
             return text;
         }
     }
@@ -55,6 +87,16 @@ fn from_metrics(hostname: &str, metrics: &Value) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn download_is_described_with_its_uri() {
+        let text = |size: Option<u64>| {
+            from_download("a", &serde_json::json!({ "uri": "u", "received_bytes": 5, "size_bytes": size }))
+        };
+        assert_eq!(text(Some(9)).unwrap(), "agent a is downloading u: 5 B of 9 B");
+        assert_eq!(text(None).unwrap(), "agent a is downloading u: 5 B");
+        assert_eq!(from_download("a", &Value::Null), None);
+    }
 
     #[test]
     fn each_stage_of_a_pull_is_described() {

@@ -98,6 +98,7 @@ def use_jobs(jobs):
 def use_agent(agent, job):
     task = job["instances"][0]["task_id"]
     agent.call("get", "/task-command", framework_id=job["framework_id"], task_id=task)
+    agent.call("get", "/task-download", framework_id=job["framework_id"], task_id=task)
     sandbox = next(path for path in agent.call("get", "/files/debug") if f"/{task}/" in path)
     agent.call("get", "/files/browse", path=sandbox)
     agent.call("get", "/files/read", path=f"{sandbox}/stderr", offset=0)

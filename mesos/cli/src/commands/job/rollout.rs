@@ -4,16 +4,16 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail, ensure};
 use mesos_job_api::spec::Kind;
-use mesos_job_api::view::{InstanceState, InstanceStatus, JobState, Status, Summary};
+use mesos_job_api::view::{JobState, Status, Summary};
 use mesos_job_api::{Change, Rollout, RolloutState, RunState};
 use serde_json::{Value, json};
 
 use super::client::{Client, NoJob};
 use super::file::JobFile;
-use super::status::headline;
+use super::status::{download_progress, headline};
 use crate::api::Api;
 use crate::args::job::{File, Named, Server, Waited};
-use crate::commands::{agent_name, pull_progress};
+use crate::commands::agent_name;
 use crate::output::{line, note, plain};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -178,17 +178,6 @@ impl Submission<'_> {
         if self.server.json { line(&json.to_string()) } else { line(text) }
     }
 
-    /// Describes the pulls on the agent of the first instance that has not started.
-    async fn pull_progress(&self, status: &Status) -> Option<String> {
-        status.spec.images().next()?;
-        let is_starting =
-            |row: &&InstanceStatus| matches!(row.state, InstanceState::Staging | InstanceState::Starting);
-        let agent = status.instances.iter().filter(is_starting).find_map(|row| row.agent_id.as_ref())?;
-        let master =
-            tokio::time::timeout(PULL_QUERY_INTERVAL, Api::master(&self.server.master)).await.ok()?.ok()?;
-        Some(format!("  {}", pull_progress::describe(&master, agent).await?))
-    }
-
     /// Prints the progress until the rollout ends. It outlasts a failover of the server or the master.
     async fn wait(&self, client: &Client, rollout: u64) -> Result<Status> {
         let mut printed = Vec::new();
@@ -208,7 +197,7 @@ impl Submission<'_> {
                 Ok(status) if status.summary.rollout.state.is_active() => {
                     let mut lines = progress(&status);
                     if last_pull_query.elapsed() >= PULL_QUERY_INTERVAL {
-                        pull = self.pull_progress(&status).await;
+                        pull = download_progress(self.server, &status).await.map(|text| format!("  {text}"));
                         last_pull_query = Instant::now();
                     }
                     lines.extend(pull.clone());

@@ -1,5 +1,7 @@
 //! `mesos job list`, `status`, `endpoints` and `stop-waiting`.
 
+use std::time::Duration;
+
 use anyhow::Result;
 use mesos_job_api::spec::Kind;
 use mesos_job_api::view::{
@@ -10,8 +12,13 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::client::Client;
+use crate::api::Api;
 use crate::args::job::{Endpoints, Named, Server};
+use crate::commands::pull_progress::{self, Task};
 use crate::output::{line, note, plain, print, table};
+
+/// How long the progress of a download may wait for the master.
+const MASTER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Returns the name that an enum's value has in JSON.
 fn keyword(value: impl Serialize) -> String {
@@ -89,6 +96,19 @@ pub(super) fn headline(Status { summary, spec, .. }: &Status) -> String {
     plain(&format!("{name}: {}, version {version}{details}", state.to_string().replace('_', " ")))
 }
 
+/// Describes the download that the first instance that has not started waits for.
+pub(super) async fn download_progress(server: &Server, status: &Status) -> Option<String> {
+    if status.spec.uris.is_empty() && status.spec.images().next().is_none() {
+        return None;
+    }
+    let is_starting =
+        |row: &&InstanceStatus| matches!(row.state, InstanceState::Staging | InstanceState::Starting);
+    let row = status.instances.iter().filter(is_starting).find(|row| row.agent_id.is_some())?;
+    let task = Task { framework_id: status.framework_id.as_ref()?, task_id: row.task_id.as_ref()? };
+    let master = tokio::time::timeout(MASTER_TIMEOUT, Api::master(&server.master)).await.ok()?.ok()?;
+    pull_progress::describe(&master, row.agent_id.as_ref()?, Some(&task)).await
+}
+
 pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
     let status = Client::new(&args.server).await?.status(&args.name).await?;
     if args.server.json {
@@ -110,6 +130,7 @@ pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
         lines.push(format!("warning: {}", plain(warning)));
     }
     lines.extend(status.waiting.iter().map(|wait| plain(&format!("warning: {wait}"))));
+    lines.extend(download_progress(&args.server, &status).await);
     let mut text = lines.join("\n") + "\n";
     if !status.runs.is_empty() {
         let rows: Vec<_> = status.runs.iter().map(|run| run_row(run, &status)).collect();
