@@ -11,9 +11,6 @@ use serde_json::{Value, json};
 
 use crate::workspace::{COMMAND, MEMORY_BYTES, Workspace};
 
-const ISOLATION: &str =
-    "cgroups/cpu,cgroups/mem,filesystem/linux,docker/runtime,namespaces/pid,namespaces/ipc";
-
 /// The agent process, which exits with the benchmark's PID namespace.
 pub(crate) struct Agent {
     process: Child,
@@ -25,8 +22,8 @@ impl Agent {
     pub(crate) async fn start(workspace: &Workspace) -> Result<Self> {
         let (port, log) = (mesos_testing::free_port(), workspace.0.join("agent.log"));
         let process = Command::new(env!("CARGO_BIN_EXE_mesos"))
-            .args(["agent", "--standalone", "--ip=127.0.0.1", "--image_providers=docker"])
-            .args([format!("--port={port}"), format!("--isolation={ISOLATION}")])
+            .args(["agent", "--standalone", "--ip=127.0.0.1"])
+            .arg(format!("--port={port}"))
             .arg(format!("--cgroups_root={}", workspace.cgroups_root()))
             .arg(format!("--work_dir={}/work", workspace.0.display()))
             .arg(format!("--docker_store_dir={}/store", workspace.0.display()))

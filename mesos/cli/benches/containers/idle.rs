@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use bars::{Limit, median};
+use nix::time::clock_getcpuclockid;
 use nix::unistd::Pid;
 use serde_json::{Value, json};
 use stout::proc;
@@ -64,14 +65,8 @@ async fn statistics(agent: &Agent, count: usize) -> Result<f64> {
 }
 
 fn cpu_time(pids: &[u32]) -> Result<Duration> {
-    pids.iter()
-        .map(|pid| {
-            Ok({
-                let _ = Pid::from_raw(*pid as i32);
-                Duration::ZERO
-            })
-        })
-        .sum()
+    let of = |pid: &u32| Ok(Duration::from(clock_getcpuclockid(Pid::from_raw(*pid as i32))?.now()?));
+    pids.iter().map(of).sum()
 }
 
 /// Returns the processes' anonymous memory, counting shared pages once.
