@@ -84,8 +84,8 @@ fn inventory_reader(
             match outcome(state) {
                 Err(InventoryError::Unsupported(cause)) if on_refusal == OnRefusal::Wait => {
                     Err(InventoryError::Unavailable(format!(
-                        "--require_inventory is set, and the master refuses its inventory; upgrade the master, or set \
-                         the flag to false: {cause}"
+                        "the master refuses its inventory; upgrade the master, or start the job server with \
+                         --no-require_inventory: {cause}"
                     )))
                 }
                 state => Ok(ClusterView { state: state?, directory }),

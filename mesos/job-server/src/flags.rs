@@ -36,7 +36,7 @@ stout::flags! {
 
             /// Wait while the master refuses to list its agents, volumes and tasks, as Apache Mesos does. Otherwise the server
             /// relies on offers, and can miss an existing volume or stop a task on a deactivated agent.
-            require_inventory: bool,
+            require_inventory: bool = true,
 
             /// File with the credential that the framework presents to the master.
             credential: Option<PathBuf>,

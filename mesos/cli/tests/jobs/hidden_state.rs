@@ -17,7 +17,7 @@ fn job_survives_a_lost_log_and_an_update_on_a_deactivated_agent() {
     assert_eq!(get(cluster.master(), "/api/ext/v1/scheduler/inventory").status, 403);
     let shell = Shell::of(&cluster);
     let [old_port, new_port] = [(); 2].map(|()| free_port());
-    let mut old_server = serve(&shell, old_port, " --require_inventory");
+    let mut old_server = serve(&shell, old_port, "");
     write_database(&shell, "env.V = '1'");
     shell.output(&format!("job apply db.toml --server 127.0.0.1:{old_port}"));
     let before = shell.json(&format!("job status db --server 127.0.0.1:{old_port}"))["instances"][0].take();
@@ -48,21 +48,21 @@ fn job_survives_a_lost_log_and_an_update_on_a_deactivated_agent() {
 }
 
 #[test]
-fn server_that_requires_the_inventory_starts_no_task_without_it() {
+fn server_starts_no_task_without_the_inventory() {
     let rules = json!({"disabled_endpoints": {"paths": ["/master/api/ext/v1/scheduler/inventory"]}});
     let cluster = Cluster::separate(1, &[&format!("--firewall_rules={rules}")], &[]);
     let shell = Shell::of(&cluster);
     let port = free_port();
     let server = format!("--server 127.0.0.1:{port}");
-    let mut waiting = serve(&shell, port, " --require_inventory");
+    let mut waiting = serve(&shell, port, "");
     write_database(&shell, "");
     shell.output(&format!("job apply db.toml --detach {server}"));
     until("the reason", || {
-        shell.json(&format!("job status db {server}")).to_string().find("--require_inventory")
+        shell.json(&format!("job status db {server}")).to_string().find("--no-require_inventory")
     });
     assert_eq!(shell.rows("frameworks").len(), 0);
 
     waiting.kill();
-    let _continuing = serve(&shell, port, "");
+    let _continuing = serve(&shell, port, " --no-require_inventory");
     until("the task", || (running(&shell, &format!("db {server}"), "task_id").len() == 1).then_some(()));
 }
