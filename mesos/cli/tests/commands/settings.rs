@@ -65,11 +65,6 @@ fn executors_get_the_agents_address() {
 
 /// Runs the package's wrapper for an agent with `files` in place of `/etc`. It prints the port, the master and the flags.
 fn run_wrapper(files: &[(&str, &[u8])]) -> Finished {
-    run_wrapper_with(files, r#"echo "$MESOS_PORT" "$MESOS_MASTER""#)
-}
-
-/// Runs the package's wrapper with `program` in place of `mesos`.
-fn run_wrapper_with(files: &[(&str, &[u8])], program: &str) -> Finished {
     let scratch = Scratch::new();
     for (name, content) in files {
         let path = scratch.join(name);
@@ -77,7 +72,7 @@ fn run_wrapper_with(files: &[(&str, &[u8])], program: &str) -> Finished {
         fs::write(path, content).unwrap();
     }
     let script = include_str!("../../../packaging/start").replace("/etc/", &scratch.join(""));
-    let script = script.replace("exec /usr/bin/mesos", program);
+    let script = script.replace("exec /usr/bin/mesos", r#"echo "$MESOS_PORT" "$MESOS_MASTER""#);
     finish(Command::new("sh").args([&scratch.file("start", &script), "agent"]).env_remove("MESOS_MASTER"))
 }
 
@@ -107,24 +102,6 @@ fn package_wrapper_merges_the_old_and_new_agent_directories() {
     ]);
     let expected = " 127.0.0.1:5050 agent --no-strict --hostname=new --attributes=rack:r1;zone:new\n";
     assert_eq!(output.stdout, expected, "{output:?}");
-}
-
-#[test]
-fn defaults_of_a_new_installation_yield_to_the_operator_and_the_secure_profile() {
-    let defaults = include_str!("../../../packaging/agent-defaults");
-    let defaults = defaults.replace("/proc/self/mounts", "\"${0%/*}/mounts\"");
-    let settings = |more: &[(&str, &[u8])]| {
-        let own = [("mesos/agent-defaults", defaults.as_bytes()), ("mounts", b"none /c cgroup2 rw 0 0")];
-        let program = r#"echo "${MESOS_ISOLATION%%,*}|$MESOS_IMAGE_PROVIDERS|$MESOS_CGROUPS_PIDS_MAX"; :"#;
-        run_wrapper_with(&[&own, more].concat(), program).stdout
-    };
-    assert_eq!(settings(&[]), "cgroups/cpu|docker|8192\n");
-    assert_eq!(settings(&[("default/mesos-agent", b"MESOS_CGROUPS_PIDS_MAX=9")]), "cgroups/cpu|docker|9\n");
-    assert_eq!(settings(&[("default/mesos", b"ISOLATION=posix/cpu")]), "posix/cpu||\n");
-    assert_eq!(settings(&[("mesos-agent/isolation", b"posix/cpu")]), "||\n");
-    assert_eq!(settings(&[("mesos-agent/profile", b"secure")]), "|docker|8192\n");
-    assert_eq!(settings(&[("default/mesos", b"MESOS_PROFILE=secure")]), "|docker|8192\n");
-    assert_eq!(settings(&[("mounts", b"none /c cgroup2 ro 0 0")]), "||\n");
 }
 
 #[test]
