@@ -52,6 +52,22 @@ impl Agent {
         self.pid.ask(|agent, _cx| agent.workload.clone())
     }
 
+    /// Returns the agent's flags, with the defaults of this host.
+    ///
+    /// The future fails if the agent has exited.
+    #[must_use]
+    pub fn flags(&self) -> Future<AgentFlags> {
+        self.pid.ask(|agent, _cx| agent.setup.flags.clone())
+    }
+
+    /// Returns the default isolation that this host cannot enforce, such as "no memory limits, because …".
+    ///
+    /// The future fails if the agent has exited.
+    #[must_use]
+    pub fn unenforced(&self) -> Future<Option<String>> {
+        self.pid.ask(|agent, _cx| agent.setup.unenforced.clone())
+    }
+
     /// Returns a function whose future completes once the agent's actor has handled its queued messages.
     pub fn pinger(&self) -> impl Fn() -> Future<()> + Send + use<> {
         let pid = self.pid.clone();

@@ -20,7 +20,7 @@ impl AgentProcess {
         let flags = &self.setup.flags;
         let settings = Settings {
             has_extensions: true,
-            image_providers: &flags.image_providers,
+            image_providers: flags.image_providers.as_deref().unwrap_or_default(),
             isolation: &flags.isolation,
             has_bridge: flags.bridge_network.is_some(),
         };

@@ -146,8 +146,8 @@ stout::flags! {
             work_dir: PathBuf,
 
             /// Directory for container runtime state, which must survive an agent restart but not a reboot.
-            #[flag(default_is("/var/run/mesos for root, otherwise a temporary directory"))]
-            runtime_dir: PathBuf = os::default_runtime_dir(),
+            #[flag(default_is("/var/run/mesos for root, otherwise run in --work_dir"))]
+            runtime_dir: PathBuf,
 
             /// Directory that contains the helper binaries.
             #[flag(default_is("the directory of the running executable"))]
@@ -164,9 +164,8 @@ stout::flags! {
             /// Run containers as the user specified by the task or framework, instead of the agent's user.
             switch_user: bool = os::SWITCH_USER,
 
-            /// Environment variables for executors, as a JSON object with string values. If set, executors do
-            /// not inherit the agent's environment. By default they inherit it, except for the variables that
-            /// configure the agent.
+            /// Environment variables for executors, as a JSON object with string values. They replace the few
+            /// that executors inherit from the agent, such as PATH, LANG and TZ.
             #[flag(check(object_of_strings))]
             executor_environment_variables: Option<serde_json::Value>,
 
@@ -179,14 +178,16 @@ stout::flags! {
             #[flag(check(|value| dns::parse(value).map(drop)))]
             default_container_dns: Option<serde_json::Value>,
 
-            /// Time to wait for a new executor to register with the agent.
+            /// Time to wait for a new executor to register with the agent. It starts when the container's image
+            /// has been pulled and its URIs have been fetched.
             executor_registration_timeout: Duration = Duration::from_secs(60),
 
-            /// Time to wait for executors to reregister after an agent restart. The wait is repeated as long as
-            /// some do. Must not exceed 15 seconds. With an HTTP authenticator module or an OIDC provider, the agent adds
-            /// the 30 seconds for which an authentication can delay an executor.
-            #[flag(check(within(Duration::ZERO..=REREGISTRATION_TIMEOUT_MAX)))]
-            executor_reregistration_timeout: Duration = Duration::from_secs(2),
+            /// Kill executors that do not reregister within this time after an agent restart. The wait is repeated
+            /// as long as some do. Must not exceed 15 seconds. With an HTTP authenticator module or an OIDC provider,
+            /// the agent adds the 30 seconds for which an authentication can delay an executor. If unset, the agent
+            /// waits 2 seconds, and late executors keep running.
+            #[flag(check(|value| value.iter().try_for_each(within(Duration::ZERO..=REREGISTRATION_TIMEOUT_MAX))))]
+            executor_reregistration_timeout: Option<Duration>,
 
             /// Interval at which v0 executors are asked to reconnect after an agent restart. Must be less
             /// than --executor_reregistration_timeout. If unset, they are asked only once.
@@ -220,17 +221,18 @@ stout::flags! {
             #[flag(check(one_of(&["reconnect", "cleanup", "drain"])))]
             recover: String = String::from("reconnect"),
 
-            /// Time that executors wait for a restarting agent before they exit.
-            recovery_timeout: Duration = Duration::from_secs(15 * 60),
+            /// Time that executors wait for a restarting agent before they exit. The default is practically
+            /// unlimited.
+            recovery_timeout: Duration = mesos_workload::RECOVERY_TIMEOUT,
 
             /// Treat every recovery error, such as an unreadable checkpoint, as fatal. If false, the agent
             /// counts the error, skips the affected state and continues.
             strict: bool = true,
 
             /// Configuration changes that the agent accepts on restart while keeping its ID and tasks: equal
-            /// (no changes), additive, or any.
-            #[flag(check(one_of(&["equal", "additive", "any"])))]
-            reconfiguration_policy: String = String::from("equal"),
+            /// (no changes), additive, auto (additive, and any change of detected CPUs, memory and disk), or any.
+            #[flag(check(one_of(&["equal", "additive", "auto", "any"])))]
+            reconfiguration_policy: String = String::from("auto"),
         }
 
         "Garbage collection" {
@@ -249,9 +251,9 @@ stout::flags! {
 
         "Images" {
             /// Comma-separated container image types to enable. The type docker also covers OCI images; appc is
-            /// ignored with a warning. If unset, image support is disabled.
-            #[flag(check(image_providers))]
-            image_providers: String,
+            /// ignored with a warning. An empty value disables images.
+            #[flag(check(image_providers), default_is("docker, if --isolation supports images"))]
+            image_providers: Option<String>,
 
             /// Backend that assembles a root file system from image layers: overlay, copy, or bind. If unset,
             /// the agent selects the best backend that the host supports.
@@ -270,8 +272,8 @@ stout::flags! {
             docker_config: Credentials,
 
             /// Directory in which to store images and their layers.
-            #[flag(default_is("mesos/store/docker in the system's temporary directory"))]
-            docker_store_dir: PathBuf = std::env::temp_dir().join("mesos/store/docker"),
+            #[flag(default_is("docker in --work_dir"))]
+            docker_store_dir: PathBuf,
 
             /// Settings for automatic garbage collection of unused images, as a JSON object with
             /// image_disk_headroom, image_disk_watch_interval and excluded_images. If unset, images are
@@ -310,8 +312,9 @@ stout::flags! {
 
             /// Comma-separated list of isolators, which limit, measure and isolate the resources of
             /// containers. The Isolation page of the documentation lists the built-in isolators; modules can
-            /// provide others.
-            isolation: String = String::from(os::ISOLATION),
+            /// provide others. On Linux, the name default stands for the default isolators.
+            #[flag(default_is("limits, private mounts and processes, and images, where the host supports them"))]
+            isolation: String,
 
             /// Launcher used to track and kill the processes of a container: linux, which uses cgroups, or
             /// posix, which uses the process tree. Windows has only windows, which uses job objects.
@@ -344,7 +347,7 @@ stout::flags! {
             /// the fetcher uses HADOOP_HOME, and then searches PATH.
             hadoop_home: String,
 
-            /// Timeout for the Hadoop client to fetch one URI.
+            /// Time after which the Hadoop client fails if its output has not grown.
             fetcher_hadoop_timeout: Duration = Duration::from_mins(30),
         }
 
@@ -354,26 +357,27 @@ stout::flags! {
 
             /// Name of the parent cgroup of all containers in each hierarchy. Agents on the same host can
             /// share it.
-            #[flag(check(below_hierarchy))]
-            cgroups_root: String = String::from("mesos"),
+            #[flag(check(below_hierarchy), default_is("mesos, or with the package on cgroups v2, a cgroup of its unit"))]
+            cgroups_root: String,
 
             /// Enforce a hard CPU limit, so that a container cannot use more CPU time than its cpus resource
             /// even when the host is idle.
             cgroups_enable_cfs: bool,
 
             /// Count swap usage toward a container's memory limit.
-            cgroups_limit_swap: bool,
+            #[flag(default_is("true, if the kernel accounts for swap"))]
+            cgroups_limit_swap: Option<bool>,
 
             /// Report the number of processes and threads in each container. Requires the cgroups/cpu
             /// isolator.
             cgroups_cpu_enable_pids_and_tids_count: bool,
 
             /// Maximum number of processes and threads per container. Requires the cgroups/pids isolator.
-            cgroups_pids_max: Option<u64>,
+            cgroups_pids_max: u64 = 8192,
 
             /// Soft limit on the open files of each process in a container that requests none. The hard limit
-            /// is the agent's. Defaults to the agent's soft limit.
-            #[flag(check(at_least(Some(64))))]
+            /// is the agent's.
+            #[flag(check(at_least(Some(64))), default_is("the agent's soft limit, but at most 65536"))]
             default_container_open_files: Option<u64>,
 
             /// Primary handle (the upper 16 bits) of the network class ID assigned to containers, for example
@@ -442,9 +446,9 @@ stout::flags! {
             /// Colon-separated directories that Mesos containers may mount, including their contents.
             allowed_host_paths: String = String::from("/"),
 
-            /// Hide each sandbox from other containers and from the host's users. Requires the
-            /// filesystem/linux isolator.
-            private_sandboxes: bool,
+            /// Keep each sandbox and volume from the host's other accounts. With the filesystem/linux isolator,
+            /// also hide it from other containers of the same user.
+            private_sandboxes: bool = true,
 
             /// Run a command that names no user as its image's USER, unless that is root. Requires the
             /// docker/runtime isolator.
@@ -528,9 +532,9 @@ fn below_hierarchy(path: &String) -> Result<(), String> {
     }
 }
 
-#[allow(clippy::ptr_arg)] // a validator takes the flag's own type
-fn image_providers(names: &String) -> Result<(), String> {
-    let mut names = names.split(',').map(|name| name.trim().to_lowercase());
+fn image_providers(names: &Option<String>) -> Result<(), String> {
+    let names = names.iter().filter(|names| !names.trim().is_empty()).flat_map(|names| names.split(','));
+    let mut names = names.map(|name| name.trim().to_lowercase());
     names.try_for_each(|name| one_of(&["docker", "appc"])(&name))
 }
 
@@ -552,9 +556,6 @@ fn object_of_strings(value: &Option<serde_json::Value>) -> Result<(), String> {
 }
 
 impl AgentFlags {
-    /// The value of `--isolation` that measures containers without limiting them.
-    pub const ISOLATION_WITHOUT_LIMITS: &str = os::ISOLATION_WITHOUT_LIMITS;
-
     /// Checks that exactly one of `--master` and `--standalone` is set.
     ///
     /// # Errors
@@ -575,12 +576,13 @@ impl AgentFlags {
     /// Returns a message that names the conflicting flags.
     pub fn check(&self) -> Result<(), String> {
         if let Some(interval) = self.executor_reregistration_retry_interval
-            && interval >= self.executor_reregistration_timeout
+            && let Some(timeout) = self.executor_reregistration_timeout
+            && interval >= timeout
         {
             return Err(format!(
                 "--executor_reregistration_retry_interval ({}) must be less than --executor_reregistration_timeout ({})",
                 stout::duration::format(interval),
-                stout::duration::format(self.executor_reregistration_timeout)
+                stout::duration::format(timeout)
             ));
         }
         Ok(())
@@ -615,12 +617,9 @@ mod tests {
         for (name, value) in [
             ("port", "5051"),
             ("executor_registration_timeout", "1mins"),
-            ("executor_reregistration_timeout", "2secs"),
             ("executor_shutdown_grace_period", "5secs"),
             ("recover", "reconnect"),
-            ("recovery_timeout", "15mins"),
             ("strict", "true"),
-            ("reconfiguration_policy", "equal"),
             ("gc_delay", "1weeks"),
             ("gc_disk_headroom", "0.1"),
             ("disk_watch_interval", "1mins"),
@@ -628,6 +627,14 @@ mod tests {
         ] {
             assert_eq!(values.get(name).map(String::as_str), Some(value), "{name}");
         }
+    }
+
+    #[test]
+    fn defaults_keep_tasks_across_a_restart() {
+        let flags = parse(&[]).unwrap();
+        assert_eq!(flags.executor_reregistration_timeout, None);
+        assert_eq!(stout::duration::format(flags.recovery_timeout), "520weeks");
+        assert_eq!(flags.reconfiguration_policy, "auto");
     }
 
     #[test]
@@ -650,7 +657,7 @@ mod tests {
             &["--gc_disk_headroom=1.5"],
             &["--containerizers=rkt"],
             &["--cgroups_root=/mesos"],
-            &["--executor_reregistration_retry_interval=2secs"],
+            &["--executor_reregistration_retry_interval=2secs", "--executor_reregistration_timeout=2secs"],
             &["--executor_environment_variables={\"A\":1}"],
             &["--image_providers=docker,rkt"],
             #[cfg(unix)]

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::Logging;
-use libprocess::{Context, Process, Time, Timer, Upid};
-use mesos_api::v1::AgentId;
+use libprocess::{Context, Process, TaskHandle, Time, Upid};
 use mesos_auth::Authorizer;
 use mesos_containerizer_api::Containerizer;
 use mesos_coordination::{Leader, MasterDetector};
@@ -14,9 +13,9 @@ use mesos_daemon::files::Files;
 use mesos_daemon::stream::EventStream;
 use mesos_modules::Extensions;
 use mesos_resource_provider::{DiskProfiles, ExternalVolumes, LocalProviders, Manager};
+use mesos_workload::registration::{self, Registration};
 use mesos_workload::{Effect, Input, Phase, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
-use stout::Backoff;
 use stout::error::chain;
 use tokio::sync::watch;
 use tracing::{error, info};
@@ -31,7 +30,6 @@ use crate::job_queues::JobQueues;
 use crate::metrics::Metrics;
 use crate::os::LocalVolumes;
 use crate::os::Provisioner;
-use crate::registration::Confirmed;
 use crate::runs::RunJob;
 use crate::secret_store::SecretStore;
 use crate::task_status::Annotation;
@@ -47,7 +45,10 @@ const STATISTICS_PERIOD: Duration = Duration::from_secs(1);
 
 /// Configuration and components that do not change while the agent runs.
 pub(crate) struct Setup {
+    /// The flags, with the defaults of this host.
     pub(crate) flags: AgentFlags,
+    /// The default isolation that this host cannot enforce, and why.
+    pub(crate) unenforced: Option<String>,
     pub(crate) authorizer: Arc<dyn Authorizer>,
     pub(crate) identity: Identity,
     pub(crate) detector: Arc<dyn MasterDetector>,
@@ -57,9 +58,6 @@ pub(crate) struct Setup {
     pub(crate) provisioner: Option<Provisioner>,
     pub(crate) version: String,
     pub(crate) started: Time,
-    /// Whether the agent's configuration changed with this restart. If so, it may register only with a master
-    /// that supports agent updates.
-    pub(crate) changed: bool,
     /// The local resource providers, if `--resource_provider_config_dir` or `--local_volumes` is set.
     pub(crate) local_providers: Option<LocalProviders>,
     /// The plugins for external volumes, if `--csi_plugin_config_dir` is set.
@@ -89,6 +87,8 @@ pub(crate) struct AgentProcess {
     pub(crate) metrics: Option<Metrics>,
     pub(crate) leader: Option<Leader>,
     pub(crate) registration: Registration,
+    /// The timer or authentication that the registration waits for.
+    pub(crate) registration_task: Option<TaskHandle>,
     pub(crate) connectivity: Connectivity,
     /// Event streams of executors.
     pub(crate) connections: HashMap<u64, EventStream>,
@@ -103,7 +103,7 @@ pub(crate) struct AgentProcess {
     pub(crate) stepping: bool,
     /// The times at which `/monitor/statistics` responses were or will be sent.
     pub(crate) statistics: VecDeque<Time>,
-    /// Whether recovery, including executor reregistration, has finished.
+    /// Whether recovery, including the wait for executors, has finished.
     pub(crate) recovered: bool,
     /// The resource provider manager. Set when the actor starts.
     pub(crate) providers: Option<Manager>,
@@ -118,52 +118,6 @@ pub(crate) struct AgentProcess {
     pub(crate) registered_id: watch::Sender<Option<String>>,
     /// Publishes the outcome when the agent exits.
     pub(crate) finished: watch::Sender<Option<Result<(), String>>>,
-}
-
-/// The state of registration with the master.
-#[derive(Default)]
-pub(crate) struct Registration {
-    /// The state of the latest registration request.
-    pub(crate) status: RegistrationStatus,
-    /// Whether to unregister as soon as the master responds.
-    pub(crate) leaving: bool,
-    /// Whether the agent has authenticated, or does not need to.
-    pub(crate) authenticated: bool,
-    /// Incremented whenever registration restarts, so that results of earlier rounds are ignored.
-    pub(crate) generation: u64,
-    /// Whether the link to the master has broken since the latest request. The master may have confirmed that
-    /// request before it exited.
-    pub(crate) link_broken: bool,
-    /// Whether the next attempt must replace the connection to the master, which a partition may have stalled.
-    pub(crate) needs_new_connection: bool,
-    /// Whether a ping has already ended the backoff since the agent was last registered.
-    pub(crate) was_prompted: bool,
-    /// The timer for the next registration or authentication attempt.
-    pub(crate) timer: Option<Timer>,
-    /// The upper limits of the random delays between attempts.
-    pub(crate) backoff: Backoff,
-    /// The timer that fires if the master stops sending pings.
-    pub(crate) ping: Option<Timer>,
-    /// The maximum time between pings from the master.
-    pub(crate) ping_timeout: Duration,
-    /// The leader's confirmation of the registration, held until the agent ID is checkpointed.
-    pub(crate) confirmed: Option<Confirmed>,
-    /// Whether the agent ID is being checkpointed, or a failed write is waiting to be retried.
-    pub(crate) writing: bool,
-    /// The checkpointed agent ID, if the checkpoint is up to date.
-    pub(crate) written: Option<AgentId>,
-    /// Messages from the master that are queued until the agent ID is checkpointed.
-    pub(crate) waiting: Vec<Input>,
-}
-
-/// The state of a registration request to the leading master.
-#[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) enum RegistrationStatus {
-    #[default]
-    NotRequested,
-    Awaited,
-    /// The master registered the agent with this ID.
-    Registered(AgentId),
 }
 
 impl Process for AgentProcess {
@@ -200,8 +154,7 @@ impl Process for AgentProcess {
 
     fn exited(&mut self, cx: &mut Context<Self>, pid: &Upid) {
         if self.leader.as_ref().is_some_and(|leader| leader.pid == *pid) {
-            self.registration.link_broken = true;
-            self.reregister_if_link_broken(cx);
+            self.step_registration(cx, registration::Input::LinkBroken);
         }
     }
 

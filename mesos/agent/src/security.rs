@@ -9,12 +9,8 @@ use stout::flags::Presets;
 
 use crate::{AgentFlags, access};
 
-const ISOLATION: &str = "cgroups/cpu,cgroups/mem,cgroups/pids,filesystem/linux,namespaces/pid,namespaces/ipc,\
-                         linux/capabilities,linux/nnp,linux/seccomp,volume/secret";
-
-/// The flags that add an isolator.
-const OPTIONAL_ISOLATORS: [(&str, &str); 2] =
-    [("image_providers", ",docker/runtime"), ("csi_plugin_config_dir", ",volume/csi")];
+/// What the profile adds to the default isolators, none of which it lets the host lower.
+const ISOLATORS: &str = "namespaces/ipc,linux/capabilities,linux/nnp,linux/seccomp";
 
 /// A task can request any of these as an ambient capability, so none may lead to root.
 const CAPABILITIES: &str = r#"{"capabilities":["NET_BIND_SERVICE"]}"#;
@@ -32,8 +28,8 @@ impl AgentFlags {
         let Some(mut profile) = Profile::apply(flags, Role::Agent)? else { return Ok(()) };
         profile.set("http_credentials", &profile.file(Bundle::CREDENTIALS));
         profile.set("jwt_secret_key", &profile.file(Bundle::JWT_KEY));
-        let optional = OPTIONAL_ISOLATORS.into_iter().filter(|(flag, _)| profile.flags.get(flag).is_some());
-        let isolation = optional.fold(ISOLATION.to_owned(), |all, (_, isolator)| all + isolator);
+        let csi = if profile.flags.get("csi_plugin_config_dir").is_some() { ",volume/csi" } else { "" };
+        let isolation = format!("{},{ISOLATORS}{csi}", crate::os::complete_isolation());
         for (name, value) in [
             ("allow_unconfined_seccomp", "false"),
             ("allowed_host_paths", ""),
@@ -59,10 +55,6 @@ impl AgentFlags {
         ]);
         if profile.flags.get("http_executor_domain_sockets").is_some_and(|value| !is_true(&value)) {
             return Err("--profile=secure requires --http_executor_domain_sockets, because executors have no TLS settings".to_owned());
-        }
-        // The agent's own environment may contain secrets.
-        if profile.flags.get("executor_environment_variables").is_none() {
-            profile.flags.replace("executor_environment_variables", "{}");
         }
         Ok(())
     }

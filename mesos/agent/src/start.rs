@@ -31,7 +31,7 @@ use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::{GarbageCollector, GcOptions};
 use crate::latest_destroy::LatestDestroy;
-use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
+use crate::process::{AGENT_ID_PREFIX, AgentProcess, Setup};
 use crate::recovery::{self, Recovery};
 use crate::secret_store::SecretStore;
 use crate::updates::Updates;
@@ -87,9 +87,10 @@ pub(crate) async fn spawn(
         None => mesos_coordination::detector(node, &flags.master, flags.zk_session_timeout).await?,
     };
     create_directories(node, &flags).await?;
+    let (flags, unenforced) = settle(node, flags, parts.containerizer.is_none()).await?;
     os::check_host(node, &flags).await?;
     let programs = [parts.command_executor, parts.default_executor];
-    let options =
+    let mut options =
         options::options(&flags, &upid, programs, node.tls().is_some() && !flags.access.is_secure())?;
     let catalogue = Catalogue::read(&flags.modules.listed, &BUILT_IN).map_err(invalid("modules"))?;
     let extensions = match parts.extensions {
@@ -98,7 +99,9 @@ pub(crate) async fn spawn(
     };
     let identity = crate::access::guard(node, &flags, &extensions.access)?;
 
-    let info = options::agent_info(node, &flags)?;
+    let resources = host_resources::resources(&flags).map_err(invalid("resources"))?;
+    let info = options::agent_info(node, &flags, &resources.all)?;
+    options.detected_resources = resources.detected;
     let gpus = os::HostGpus::find(node, &flags).await?;
     let discovered = host_resources::discovered_gpus(&flags, gpus.count()).map_err(invalid("resources"))?;
     let external_volumes = external_volumes::load(node, &flags, &options.work_dir).await?;
@@ -121,7 +124,7 @@ pub(crate) async fn spawn(
     let (containerizer, provisioner) = containers.start(node).await?;
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
     let mut workload = Workload::new(options, info, rng.random());
-    let Recovery { initial_effects, streams, changed } =
+    let Recovery { initial_effects, streams } =
         recover(node, &flags, &mut workload, discovered, &*containerizer).await?;
 
     let authorizer = match parts.authorizer {
@@ -150,6 +153,7 @@ pub(crate) async fn spawn(
     let setup = Setup {
         secret_store: flags.access.is_secure().then(|| SecretStore::new(node, &*detector)),
         host_files,
+        unenforced,
         freezing: Arc::default(),
         flags,
         authorizer,
@@ -160,14 +164,13 @@ pub(crate) async fn spawn(
         provisioner,
         version: mesos_daemon::version::MESOS_VERSION.to_owned(),
         started,
-        changed,
         local_providers,
         external_volumes,
         profiles,
         extensions,
     };
     let latest_destroy = LatestDestroy::read(node, workload.layout()).await;
-    let written = workload.info().id.clone().filter(|_| !changed);
+    let registration = crate::registration::new(&setup, &workload);
     let process = AgentProcess {
         setup: Arc::new(setup),
         workload,
@@ -178,7 +181,8 @@ pub(crate) async fn spawn(
         attached: VecDeque::new(),
         metrics: None,
         leader: None,
-        registration: Registration { written, ..Registration::default() },
+        registration,
+        registration_task: None,
         connectivity: Default::default(),
         connections: HashMap::new(),
         next_connection: 0,
@@ -200,6 +204,24 @@ pub(crate) async fn spawn(
         registered_id: id_sender,
     };
     Ok((node.spawn_as(&id, process)?, finished))
+}
+
+/// Gives a value to the flags whose defaults depend on the host, and returns those that it cannot enforce.
+async fn settle(
+    node: &Node,
+    mut flags: AgentFlags,
+    isolates: bool,
+) -> Result<(AgentFlags, Option<String>), StartError> {
+    let settled = node.run_blocking(move || {
+        os::settle_directories(&mut flags);
+        let unenforced = isolates.then(|| os::settle_isolation(&mut flags)).flatten();
+        (flags, unenforced)
+    });
+    let (flags, unenforced) = settled.await.map_err(invalid("isolation"))?;
+    if let Some(unenforced) = &unenforced {
+        tracing::warn!("this agent has {unenforced}");
+    }
+    Ok((flags, unenforced))
 }
 
 /// Starts the services that the daemons of a node share, unless they are given.

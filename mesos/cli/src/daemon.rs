@@ -261,8 +261,11 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
         std::path::absolute(&flags.work_dir).context("failed to resolve --work_dir to an absolute path")?;
     let _lock = crate::work_dir::lock(&flags.work_dir)?;
     let parts = Parts { verbosity, ..mesos_local::helpers::parts() };
-    let agent = Agent::start(&node, flags.clone(), parts).await?;
-    findings::log(&node, &flags, Role::Agent);
+    let agent = Agent::start(&node, flags, parts).await?;
+    // An agent that only cleans up may have exited already.
+    if let Ok(flags) = agent.flags().await {
+        findings::log(&node, &flags, Role::Agent);
+    }
     announce("mesos agent", node.address(), is_json);
     let service = ServiceManager::from_environment();
     service.supervise(&node, agent.pinger());

@@ -52,7 +52,7 @@ fn run(arguments: Vec<String>) -> ExitCode {
     let parsed = args::Args::read(aliases::accept_docker_flags(arguments));
     if let args::Command::Run(args::Run { image: Some(_), master: None, .. }) = &parsed.command {
         match os::images::prepare() {
-            Ok(ImageSupport::Available { .. }) => {}
+            Ok(ImageSupport::Available) => {}
             Ok(ImageSupport::Unavailable(reason)) => {
                 return output::failure(&anyhow::anyhow!("cannot run an image: {reason}"));
             }

@@ -18,6 +18,7 @@ mod fetcher;
 mod gpus;
 mod harness;
 mod hostile;
+mod isolation;
 mod jobs;
 mod later_versions;
 mod lifecycle;

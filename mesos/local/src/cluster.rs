@@ -40,12 +40,12 @@ pub struct Options {
 }
 
 impl Options {
-    /// Returns options for one agent, with free ports on the loopback address, minimal registration
-    /// backoff and no enforcement of resource limits.
+    /// Returns options for one agent, with free ports on the loopback address and minimal registration
+    /// backoff.
     pub fn new(work_dir: impl Into<PathBuf>) -> Self {
         let agent = AgentFlags {
             registration_backoff_factor: Duration::from_millis(10),
-            isolation: AgentFlags::ISOLATION_WITHOUT_LIMITS.to_owned(),
+            isolation: crate::os::ISOLATION.to_owned(),
             ..Default::default()
         };
         Self {
@@ -163,6 +163,11 @@ impl Cluster {
         self.agents.iter().map(|(node, _)| node.address()).collect()
     }
 
+    /// Returns the default isolation that the agents cannot enforce on this host, and why.
+    pub async fn unenforced(&self) -> Option<String> {
+        self.agents.first()?.1.unenforced().await.ok()?
+    }
+
     /// Shuts down the agents and their tasks, then the master. Tasks get their configured grace periods.
     ///
     /// # Cancel safety
@@ -222,7 +227,7 @@ async fn agent(options: &Options, master: SocketAddr, number: usize) -> Result<(
     let ports = format!("ports:[{begin}-{}]", begin + count - 1);
     let mut docker_store_dir = options.agent.docker_store_dir.clone();
     // Agents cannot share a store.
-    if number > 1 {
+    if number > 1 && !docker_store_dir.is_empty() {
         docker_store_dir.as_mut_os_string().push(format!("-{number}"));
     }
     let flags = AgentFlags {

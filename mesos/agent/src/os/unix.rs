@@ -1,6 +1,7 @@
 //! Linux.
 
 mod apache;
+mod defaults;
 mod dns;
 mod docker;
 mod executor_socket;
@@ -10,10 +11,10 @@ mod isolation;
 mod local_volumes;
 mod volume_files;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 
 pub(crate) use apache::require_drained as check_host;
+pub(crate) use defaults::{complete_isolation, settle_directories, settle_isolation};
 pub(crate) use dns::serve as serve_dns;
 pub(crate) use docker::compose as compose_with_docker;
 pub(crate) use executor_socket::serve as serve_executor_socket;
@@ -30,22 +31,8 @@ pub(crate) use volume_files::{exchange, flush_file_system, write_archive};
 
 use crate::{AgentFlags, StartError, fetcher, gc};
 
-/// The default of `--isolation`.
-pub(crate) const ISOLATION: &str = "posix/cpu,posix/mem";
-pub(crate) const ISOLATION_WITHOUT_LIMITS: &str = ISOLATION;
-
 /// The default of `--switch_user`.
 pub(crate) const SWITCH_USER: bool = true;
-
-/// Returns the default `--runtime_dir`: a system directory for root, and a per-user temporary directory
-/// otherwise.
-pub(crate) fn default_runtime_dir() -> PathBuf {
-    if nix::unistd::geteuid().is_root() {
-        PathBuf::from("/var/run/mesos")
-    } else {
-        std::env::temp_dir().join(format!("mesos-{}", nix::unistd::geteuid())).join("runtime")
-    }
-}
 
 pub(crate) fn default_volume_plugins_dir() -> String {
     mesos_linux_containerizer::IsolationOptions::default().docker_volume_plugins_dir

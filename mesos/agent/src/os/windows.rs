@@ -15,8 +15,6 @@ pub(crate) use stout::fs::remove_dir as remove_sandbox;
 use crate::error::invalid;
 use crate::{AgentFlags, StartError, fetcher, gc};
 
-pub(crate) const ISOLATION: &str = "windows/cpu,windows/mem";
-pub(crate) const ISOLATION_WITHOUT_LIMITS: &str = "filesystem/windows";
 pub(crate) const SWITCH_USER: bool = false;
 
 const UNSUPPORTED: &str = "not supported on Windows";
@@ -67,8 +65,22 @@ const LINUX_FLAGS: [&str; 40] = [
 
 pub(crate) type Backend = String;
 
-pub(crate) fn default_runtime_dir() -> PathBuf {
-    PathBuf::from(std::env::var_os("ProgramData").unwrap_or_default()).join(r"mesos\runtime")
+pub(crate) fn complete_isolation() -> String {
+    "windows/cpu,windows/mem".to_owned()
+}
+
+pub(crate) fn settle_directories(flags: &mut AgentFlags) {
+    if flags.runtime_dir.is_empty() {
+        flags.runtime_dir =
+            PathBuf::from(std::env::var_os("ProgramData").unwrap_or_default()).join(r"mesos\runtime");
+    }
+}
+
+pub(crate) fn settle_isolation(flags: &mut AgentFlags) -> Option<String> {
+    if flags.isolation.is_empty() {
+        flags.isolation = complete_isolation();
+    }
+    None
 }
 
 pub(crate) fn owner_for(_: &str) -> Option<&'static str> {

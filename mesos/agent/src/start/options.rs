@@ -7,14 +7,29 @@ use std::time::Duration;
 
 use libprocess::{Node, Upid};
 use mesos_api::v1::{AgentInfo, ContainerInfo, DomainInfo};
-use mesos_daemon::service;
-use mesos_workload::{Options, Program, attributes};
+use mesos_resources::Resources;
+use mesos_workload::{LateExecutors, Options, Program, REREGISTRATION_WAIT, attributes};
 
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, message};
-use crate::{host_resources, providers};
+use crate::providers;
 
 const LIBPROCESS_IP: &str = "LIBPROCESS_IP";
+
+/// The variables that describe the host, and hold no secret.
+const INHERITED: [&str; 11] = [
+    "HADOOP_CONF_DIR",
+    "HADOOP_HOME",
+    "JAVA_HOME",
+    "LANG",
+    "LANGUAGE",
+    "LD_LIBRARY_PATH",
+    LIBPROCESS_IP,
+    "PATH",
+    "SSL_CERT_DIR",
+    "SSL_CERT_FILE",
+    "TZ",
+];
 
 /// The time after which libprocess gives up the authentication of a request.
 const AUTHENTICATION_TIMEOUT: Duration = Duration::from_secs(30);
@@ -59,7 +74,12 @@ pub(super) fn options(
         default_executor: default_executor.unwrap_or_else(|| program("mesos-default-executor")),
         pid: upid.to_string(),
         registration_timeout: flags.executor_registration_timeout,
-        reregistration_timeout: flags.executor_reregistration_timeout,
+        docker_pull_timeout: flags.docker_pull_timeout,
+        reregistration_timeout: flags.executor_reregistration_timeout.unwrap_or(REREGISTRATION_WAIT),
+        late_executors: match flags.executor_reregistration_timeout {
+            Some(_) => LateExecutors::Kill,
+            None => LateExecutors::Keep,
+        },
         authentication_delay_max: authentication_delay_max(flags),
         reregistration_retry_interval: flags.executor_reregistration_retry_interval,
         shutdown_grace_period: flags.executor_shutdown_grace_period,
@@ -89,26 +109,26 @@ fn strings(value: &serde_json::Value) -> BTreeMap<String, String> {
     entries.filter_map(|(name, value)| Some((name.clone(), value.as_str()?.to_owned()))).collect()
 }
 
-/// Returns the agent's environment without the variables that configure only the agent.
+/// Returns the part of the agent's environment that executors get. The rest may hold its secrets.
 fn inherited(
     variables: impl Iterator<Item = (OsString, OsString)>,
     secure: bool,
 ) -> BTreeMap<String, String> {
-    let own = |name: &str| {
-        name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_") || service::VARIABLES.contains(&name)
+    // Executors need the same TLS settings to reach the agent.
+    let is_inherited = |name: &str| {
+        INHERITED.contains(&name) || name.starts_with("LC_") || secure && name.starts_with("LIBPROCESS_SSL_")
     };
-    // Executors need the same network and TLS settings to reach the agent.
-    let shared = |name: &str| name == LIBPROCESS_IP || secure && name.starts_with("LIBPROCESS_SSL_");
     // Variables that are not valid UTF-8 cannot be passed to executors.
     let texts =
         variables.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
-    texts.filter(|(name, _)| !own(name) || shared(name)).collect()
+    texts.filter(|(name, _)| is_inherited(name)).collect()
 }
 
-pub(super) fn agent_info(node: &Node, flags: &AgentFlags) -> Result<AgentInfo, StartError> {
-    let resources =
-        host_resources::resources(flags.resources.as_deref(), &flags.default_role, &flags.work_dir);
-    let resources = resources.map_err(invalid("resources"))?;
+pub(super) fn agent_info(
+    node: &Node,
+    flags: &AgentFlags,
+    resources: &Resources,
+) -> Result<AgentInfo, StartError> {
     let attributes = attributes::parse(flags.attributes.as_deref().unwrap_or_default());
     let domain: Option<DomainInfo> =
         flags.domain.as_ref().map(message).transpose().map_err(invalid("domain"))?;
@@ -130,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn executors_inherit_utf8_variables_except_agent_settings() {
+    fn executors_inherit_only_the_listed_variables() {
         let variables = [
             "PATH",
             "MESOS_MASTER",
@@ -138,9 +158,12 @@ mod tests {
             "LIBPROCESS_PORT",
             "LIBPROCESS_SSL_ENABLED",
             "NOTIFY_SOCKET",
+            "AWS_SECRET_ACCESS_KEY",
+            "https_proxy",
+            "HOME",
         ];
         let variables = variables.map(|name| (name.into(), "x".into()));
-        let odd = [("ODD".into(), OsString::from_vec(vec![0xff]))];
+        let odd = [("LC_ALL".into(), OsString::from_vec(vec![0xff]))];
         let names = |secure| {
             let all = variables.iter().chain(&odd).cloned();
             inherited(all, secure).into_keys().collect::<Vec<_>>()

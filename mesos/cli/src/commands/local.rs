@@ -86,9 +86,10 @@ impl LocalFlags {
 /// to until the runtime has shut down.
 pub(crate) async fn local(
     mut flags: LocalFlags,
-    images: anyhow::Result<Option<images::Support>>,
+    images: anyhow::Result<()>,
     directory: &mut Option<Temporary>,
 ) -> anyhow::Result<ExitCode> {
+    images?;
     let mut interrupts = Interrupts::listen()?;
     let work_dir = match &flags.work_dir {
         Some(work_dir) => {
@@ -109,16 +110,15 @@ pub(crate) async fn local(
     // MESOS_HOOKS configures the agents.
     let ignored = mesos_master::IGNORED_FLAGS.iter().copied().filter(|flag| flag.name() != "hooks");
     options.master = from_environment("mesos master", &[], ignored)?;
+    let given = agent_flags_from_environment()?;
     options.agent = AgentFlags {
         registration_backoff_factor: options.agent.registration_backoff_factor,
-        ..agent_flags_from_environment()?
+        isolation: if given.isolation.is_empty() { options.agent.isolation } else { given.isolation.clone() },
+        ..given
     };
-    if std::env::var_os("MESOS_ISOLATION").is_none() {
-        options.agent.isolation = AgentFlags::ISOLATION_WITHOUT_LIMITS.to_owned();
-    }
     options.agent.local_volumes |= flags.local_volumes;
     options.agent.bridge_network = flags.bridge_network;
-    images::enable_for_local(&mut options, &flags, images?)?;
+    options.agent.image_providers = flags.image_providers.clone().or(options.agent.image_providers);
     let job_flags = job_server_flags(&options);
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
         Err(StartError::Stopped) => return Ok(ExitCode::SUCCESS),
@@ -130,6 +130,10 @@ pub(crate) async fn local(
             .map_err(|error| error.to_string())
     });
     let server = server.inspect_err(|error| crate::output::note(&format!("warning: no job server: {error}")));
+    // The agent's log has the same line.
+    if let Some(unenforced) = cluster.unenforced().await.filter(|_| flags.logging.quiet) {
+        crate::output::note(&format!("note: this cluster has {unenforced}"));
+    }
     let announced = announce(&flags, &cluster);
     if announced.is_ok() {
         interrupts.next().await;
@@ -180,6 +184,7 @@ fn from_environment<F: Flags>(
 pub(super) fn embedded(directory: &mut Option<Temporary>) -> anyhow::Result<Options> {
     let mut options = Options::new(directory.insert(Temporary::make()?).path());
     options.agent.executor_shutdown_grace_period = Duration::from_secs(1);
+    options.agent.cgroups_root = std::env::var("MESOS_CGROUPS_ROOT").unwrap_or_default();
     // Output is lost if a task fills two files between two polls. At the default size, that takes under a second.
     let parameters = ["max_stdout_size", "max_stderr_size"].map(|key| json!({"key": key, "value": "1GB"}));
     let logger = json!({"name": Logs::LOGROTATE_MODULE, "parameters": parameters});

@@ -66,6 +66,12 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
         Err(StartError::Stopped) => return Ok(ExitCode::from(INTERRUPTED)),
         started => started.context("cannot start a cluster")?,
     };
+    // Only who asks for a limit needs to know.
+    if args.resources.as_ref().is_some_and(|resources| resources.get_scalar("mem").is_some())
+        && let Some(unenforced) = cluster.unenforced().await
+    {
+        note(&format!("note: this cluster has {unenforced}"));
+    }
     let outcome = match format!("http://{}", cluster.master()).parse().map(Leader::At) {
         Ok(master) => follow(&args, &master, task, deadline, &mut interrupts).await,
         Err(problem) => Outcome { status: Err(anyhow::Error::msg(problem)), forced: true },

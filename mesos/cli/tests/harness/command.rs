@@ -37,7 +37,7 @@ fn command(scratch: &Scratch, program: &str) -> Command {
         }
     }
     command.env("MESOS_CGROUPS_ROOT", scratch.cgroups_root());
-    command.env("XDG_CONFIG_HOME", scratch.path());
+    command.env("XDG_CONFIG_HOME", scratch.path()).env("XDG_STATE_HOME", scratch.join("state"));
     command.env("TMPDIR", scratch.temporary()).current_dir(scratch.path());
     command
 }

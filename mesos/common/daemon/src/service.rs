@@ -8,18 +8,6 @@ use tracing::warn;
 
 use crate::os;
 
-/// The variables that systemd sets for a daemon. They do not apply to the daemon's tasks.
-pub const VARIABLES: [&str; 8] = [
-    "INVOCATION_ID",
-    "JOURNAL_STREAM",
-    "LOGS_DIRECTORY",
-    "NOTIFY_SOCKET",
-    "STATE_DIRECTORY",
-    "SYSTEMD_EXEC_PID",
-    "WATCHDOG_PID",
-    "WATCHDOG_USEC",
-];
-
 /// The number of keep-alive messages per watchdog timeout.
 const KEEP_ALIVES: u32 = 4;
 

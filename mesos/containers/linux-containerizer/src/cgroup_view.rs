@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::isolator::{BoxError, Launch, Subject};
 use crate::launch_info::{LEAF, LaunchInfo, Mount};
-use crate::launcher::linux::cgroup_of;
 
 /// The controllers that runtimes read. The JVM ignores cgroups v1 unless it finds the first four.
 const CONTROLLERS: [&str; 5] = ["memory", "cpu", "cpuacct", "cpuset", "pids"];
@@ -25,7 +24,6 @@ pub(crate) enum CgroupView {
 
 pub(crate) struct Views {
     hierarchies: Vec<(&'static str, Hierarchy)>,
-    root: PathBuf,
     /// Keeps a launch from copying a limit that an update is replacing.
     copying: Mutex<()>,
 }
@@ -68,18 +66,18 @@ impl Limits {
 }
 
 impl Views {
-    pub(crate) fn new(root: &Path) -> Self {
+    pub(crate) fn new() -> Self {
         let mounted = Hierarchies::mounted().unwrap_or_default();
         let hierarchies =
             CONTROLLERS.into_iter().filter_map(|name| Some((name, mounted.find(name)?))).collect();
-        Self { hierarchies, root: root.to_owned(), copying: Mutex::new(()) }
+        Self { hierarchies, copying: Mutex::new(()) }
     }
 
     /// Returns the version 2 cgroup of a container's root.
     fn unified(&self, subject: &Subject) -> Option<Cgroup> {
         let (_, hierarchy) =
             self.hierarchies.first().filter(|(_, hierarchy)| hierarchy.version == Version::V2)?;
-        Some(Cgroup::new(hierarchy, self.root.join(cgroup_of(subject.id.root().names()))))
+        Some(subject.record.placement.cgroup(hierarchy, subject.id.root().names()))
     }
 
     /// Must follow all steps that add cgroups and mounts.

@@ -1,7 +1,9 @@
 //! Container isolation: the launcher and the selected isolators.
 
+mod defaults;
 mod names;
 mod options;
+mod placement;
 mod requirements;
 
 use std::collections::BTreeSet;
@@ -9,14 +11,18 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use defaults::{DefaultIsolation, Unenforced};
 use mesos_api::v1;
+use mesos_containerizer_api::Id;
+use mesos_linux::cgroups::{Cgroup, Hierarchies};
 use mesos_modules::Extension;
-pub use names::IMAGES_AUTO;
 pub use options::{BridgeHost, IsolationOptions, PortRange};
+pub(crate) use placement::Placement;
 use stout::error::chain;
 
 use crate::cgroup_view::Views;
 use crate::devices::DeviceOwners;
+use crate::helper::Spec;
 use crate::isolator::gpu::Gpu;
 use crate::isolator::{
     BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module, open_files,
@@ -25,7 +31,7 @@ use crate::isolator::{
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
 use crate::proxy_process::ProxyIsolator;
-use crate::runtime::{Record, RuntimeDir};
+use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::usage::Processes;
 use crate::{ContainerError, Termination, oci_process};
 
@@ -36,7 +42,7 @@ const MODULE: &str = "module";
 const DEVICE_OWNERS: &str = "device ownership";
 
 /// The isolators that do not apply to a privileged container.
-const RESTRICTIONS: [&str; 3] = ["linux/capabilities", "linux/nnp", "linux/seccomp"];
+const RESTRICTIONS: [&str; 4] = ["linux/capabilities", "linux/nnp", "linux/seccomp", "docker/seccomp"];
 
 /// An error in the isolation configuration.
 #[derive(Debug, thiserror::Error)]
@@ -57,6 +63,8 @@ struct Inner {
     /// Those of `names` that apply only to containers with images.
     for_images: Vec<&'static str>,
     launcher: Option<LinuxLauncher>,
+    /// The placement of a new container with an image.
+    placement: Placement,
     isolators: Vec<(&'static str, Box<dyn Isolator>)>,
     proxy_isolators: Vec<(&'static str, Box<dyn Isolator>)>,
     device_owners: DeviceOwners,
@@ -91,6 +99,7 @@ impl Isolation {
         let rejected = |flag| move |error: BoxError| IsolationError { flag, reason: chain(&*error) };
         let mut names =
             names::resolve(&options).map_err(|reason| IsolationError { flag: "isolation", reason })?;
+        let all_have_mounts = names.contains(&"filesystem/linux");
         let for_images = names::for_images(&options, &names);
         names.extend(&for_images);
         options.isolation = names.join(",");
@@ -106,13 +115,6 @@ impl Isolation {
                 }),
                 Creation::Unsupported(_) | Creation::Ignored(_) => continue,
             };
-            if let Err(error) = &created
-                && for_images.contains(&row.name)
-                && is_limiting(row.name)
-            {
-                tracing::debug!(isolator = row.name, problem = %chain(&**error), "containers with images get no limit");
-                continue;
-            }
             let isolator = created.map_err(|error| {
                 let reason = format!("'{}' cannot be used: {}", row.name, chain(&*error));
                 IsolationError { flag: "isolation", reason }
@@ -129,18 +131,25 @@ impl Isolation {
         }
         isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(&options, module))));
         // It comes last, because earlier mounts may have their source in another sandbox.
-        let private = private_sandboxes::create(&options);
-        isolators.extend(private.map_err(rejected("private_sandboxes"))?.map(|it| ("private sandboxes", it)));
+        let private = private_sandboxes::create(&options, all_have_mounts);
+        isolators.extend(private.map(|it| ("private sandboxes", it)));
         let device_owners = DeviceOwners::new(&options.work_dir);
-        let views = Views::new(&options.cgroups_root);
+        let placement = Placement {
+            root: options.cgroups_root.clone(),
+            is_tracked: launcher.is_some(),
+            isolators: names.iter().filter(|name| is_limiting(name)).map(|&name| name.to_owned()).collect(),
+            caps_cpu: options.cgroups_enable_cfs,
+            limits_swap: options.cgroups_limit_swap,
+        };
         Ok(Self(Arc::new(Inner {
             names,
             for_images,
             launcher,
+            placement,
             isolators,
             proxy_isolators,
             device_owners,
-            views,
+            views: Views::new(),
         })))
     }
 
@@ -176,6 +185,26 @@ impl Isolation {
         self.0.launcher.as_ref()
     }
 
+    /// Returns the placement of a new root container, which has an image or is the executor of a group with images,
+    /// or not.
+    pub(crate) fn placement(&self, runs_images: bool) -> Placement {
+        let mut placement = self.0.placement.clone();
+        placement.isolators.retain(|name| runs_images || !self.0.for_images.contains(&name.as_str()));
+        placement
+    }
+
+    /// Returns the placement of a recovered container whose record has none.
+    pub(crate) fn find_placement(&self, runtime: &RuntimeDir, id: &Id) -> Placement {
+        let root = id.root();
+        let Ok(Some(spec)) = runtime.container(&root).read_json::<Spec>(ContainerDir::LAUNCH_INFO) else {
+            // Its launch has not got that far, and only the cleanup remains.
+            return self.placement(true);
+        };
+        let observed =
+            Placement::observe(&root, &spec.isolation, &Hierarchies::mounted().unwrap_or_default());
+        observed.unwrap_or_else(|| Placement { root: self.0.placement.root.clone(), ..Placement::default() })
+    }
+
     pub(crate) fn has_modules(&self) -> bool {
         self.0.isolators.iter().any(|(name, _)| *name == MODULE)
     }
@@ -199,9 +228,11 @@ impl Isolation {
 
     fn applies(&self, name: &str, record: &Record) -> bool {
         let for_images = &self.0.for_images;
+        if is_limiting(name) {
+            return record.placement.isolators.contains(name);
+        }
         if for_images.contains(&name) {
-            // The cgroups of a nested container are within those of its root.
-            return if is_limiting(name) { record.root_runs_images } else { record.has_image };
+            return record.has_image;
         }
         let is_replaced = name.starts_with("filesystem/") && for_images.contains(&"filesystem/linux");
         !(is_replaced && record.has_image)
@@ -255,10 +286,8 @@ impl Isolation {
             }
             isolator.prepare(launch, &mut info).map_err(isolator_error(launch.subject, name))?;
         }
-        if let Some(launcher) = &self.0.launcher {
-            launcher
-                .prepare(&launch.subject.id, &mut info)
-                .map_err(isolator_error(launch.subject, "launcher"))?;
+        if let Some(cgroup) = self.launcher_cgroup(&launch.subject.id, &launch.subject.record) {
+            LinuxLauncher::prepare(cgroup, &mut info).map_err(isolator_error(launch.subject, "launcher"))?;
         }
         let volumes = launch.config.container.iter().flat_map(|container| &container.volumes).enumerate();
         for (index, volume) in volumes {
@@ -301,10 +330,11 @@ impl Isolation {
         processes: &Processes,
         statistics: &mut v1::ResourceStatistics,
     ) {
-        if !subject.id.is_root()
+        // Cgroups measure neither a nested container separately, nor one that has started without them.
+        let is_outside = |name| self.0.names.contains(&name) && !self.applies(name, &subject.record);
+        if (!subject.id.is_root() || is_outside("cgroups/cpu") || is_outside("cgroups/mem"))
             && let Ok(measured) = processes.measured()
         {
-            // The isolators that limit the root container cannot measure a nested one separately.
             measured.add_cpu(statistics);
             measured.add_memory(statistics);
         }
@@ -353,20 +383,26 @@ impl Isolation {
     }
 
     /// Returns the cgroup that holds a container's processes, unless the launcher uses none.
-    pub(crate) fn launcher_cgroup(
-        &self,
-        id: &mesos_containerizer_api::Id,
-    ) -> Option<mesos_linux::cgroups::Cgroup> {
-        Some(self.0.launcher.as_ref()?.cgroup(id))
+    pub(crate) fn launcher_cgroup(&self, id: &Id, record: &Record) -> Option<Cgroup> {
+        let launcher = self.0.launcher.as_ref().filter(|_| record.placement.is_tracked)?;
+        Some(record.placement.cgroup(launcher.hierarchy(), id.names()))
+    }
+
+    /// Returns the cgroups that an agent with other flags has given to a container.
+    fn foreign_cgroups(&self, subject: &Subject) -> Vec<Cgroup> {
+        let (given, known) = (&subject.record.placement, &self.0.placement);
+        if given.isolators.is_subset(&known.isolators) && (known.is_tracked || !given.is_tracked) {
+            return Vec::new();
+        }
+        let hierarchies = Hierarchies::mounted().unwrap_or_default().all();
+        hierarchies.iter().map(|it| given.cgroup(it, subject.id.names())).filter(Cgroup::exists).collect()
     }
 
     /// Kills a container's remaining processes and cleans up all isolators. Returns the failures.
     pub(crate) fn cleanup(&self, subject: &Subject, timeout: Duration) -> Vec<String> {
         let mut problems = Vec::new();
-        if let Some(launcher) = &self.0.launcher {
-            let cleaned = launcher.cgroup(&subject.id).destroy(timeout);
-            problems.extend(cleaned.err().map(|stuck| stuck.to_string()));
-        }
+        let destroy = |cgroup: Cgroup| cgroup.destroy(timeout).err().map(|stuck| stuck.to_string());
+        problems.extend(self.launcher_cgroup(&subject.id, &subject.record).and_then(destroy));
         // Restore the devices while they are still published.
         problems.extend(self.0.device_owners.restore(&subject.id).err().map(|error| error.to_string()));
         for (name, isolator) in self.of(subject).rev() {
@@ -374,6 +410,7 @@ impl Isolation {
                 isolator.cleanup(subject).err().map(|problem| format!("{name}: {}", chain(&*problem))),
             );
         }
+        problems.extend(self.foreign_cgroups(subject).into_iter().filter_map(destroy));
         problems
     }
 }

@@ -23,6 +23,7 @@ use std::path::PathBuf;
 use std::pin::Pin;
 
 pub(crate) use cgroups::built_in;
+pub(crate) use cgroups::mem::can_limit_swap;
 use mesos_api::oci::ProcessOptions;
 use mesos_api::v1::{ContainerStatus, LinuxInfo, ResourceStatistics, Volume};
 use mesos_containerizer_api::Id;

@@ -61,6 +61,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) rlimits: Vec<(String, Option<u64>, Option<u64>)>,
     /// The capability bounding set, which also applies to all descendants.
     pub(crate) bounding_capabilities: Option<Capabilities>,
+    /// The system call filters that leave setuid programs working.
+    #[serde(default, skip_serializing_if = "Filters::is_empty")]
+    pub(crate) image_seccomp: Filters,
     /// The user and group IDs of the image's `USER`, if the command runs with them.
     #[serde(default)]
     pub(crate) image_user: Option<(u32, u32)>,
@@ -242,10 +245,13 @@ pub(crate) enum Mount {
         to: RootedPath,
         options: String,
     },
-    /// Hides the contents of a directory, except for one sandbox below it.
+    /// Hides the contents of a directory, except for a sandbox or volume below it.
     Mask {
         directory: PathBuf,
         except: PathBuf,
+        /// More exceptions.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        others: Vec<PathBuf>,
     },
     /// A bind mount of an existing host path, with options of `mount(8)`.
     HostFile {
@@ -254,6 +260,30 @@ pub(crate) enum Mount {
         options: Vec<String>,
     },
     Device(DeviceMount),
+}
+
+impl Mount {
+    /// Returns the mount that hides the contents of `directory`, except for those of `visible` that are in it.
+    pub(crate) fn hiding(directory: &Path, visible: &[&Path]) -> Self {
+        let mut kept = visible.iter().filter(|path| path.starts_with(directory)).map(PathBuf::from);
+        match kept.next() {
+            Some(except) => Self::Mask { directory: directory.to_owned(), except, others: kept.collect() },
+            None => Self::Virtual {
+                kind: "tmpfs".into(),
+                to: RootedPath::at(directory),
+                options: "mode=0755".into(),
+            },
+        }
+    }
+
+    pub(crate) fn hides(&self, path: &Path) -> bool {
+        match self {
+            Self::Mask { directory, .. } | Self::Virtual { to: RootedPath { root: directory, .. }, .. } => {
+                directory == path
+            }
+            _ => false,
+        }
+    }
 }
 
 /// A new device node.

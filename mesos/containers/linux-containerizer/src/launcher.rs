@@ -38,6 +38,9 @@ const EXECUTOR_TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 /// main process.
 const TASK_STOP_SIGNAL: &str = "MESOS_TASK_STOP_SIGNAL";
 
+/// Unless a container sets this variable, its home directory is its sandbox.
+const HOME: &str = "HOME";
+
 pub(crate) const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// Everything needed to start a container.
@@ -134,6 +137,9 @@ fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
     if let Some(task) = &mut task {
         // The executor must not have the task's variables, but a debug container inherits them.
         task.environment.extend(plain_variables(&plan.config.command));
+        if let Some(sandbox) = task.sandbox.as_ref().filter(|_| !plan.config.environment.contains_key(HOME)) {
+            task.environment.entry(HOME.into()).or_insert_with(|| sandbox.display().to_string());
+        }
     }
     let spec = spec(plan, options, isolation, task)?;
     directory.write_json(ContainerDir::LAUNCH_INFO, &spec).map_err(write(ContainerDir::LAUNCH_INFO))?;
@@ -309,6 +315,10 @@ fn merge_variables(
         environment.extend(plain_variables(&plan.config.command));
     }
     environment.entry("PATH".into()).or_insert_with(|| DEFAULT_PATH.into());
+    // A plugin and a proxy are parts of the agent.
+    if !plan.subject.record.stand_in && plan.config.shared_directories.is_empty() {
+        environment.entry(HOME.into()).or_insert_with(|| sandbox.display().to_string());
+    }
     Ok(environment)
 }
 

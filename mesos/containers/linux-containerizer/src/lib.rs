@@ -74,7 +74,10 @@ mod watch;
 pub use apache::apache_mesos_processes;
 pub use containerizer::start;
 pub use helper::{PULL, launch_main};
-pub use isolation::{BridgeHost, IMAGES_AUTO, Isolation, IsolationError, IsolationOptions, PortRange};
+pub use images::puller;
+pub use isolation::{
+    BridgeHost, DefaultIsolation, Isolation, IsolationError, IsolationOptions, PortRange, Unenforced,
+};
 pub use mesos_containerizer_api::{
     AttachError, Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerInput,
     ContainerOutput, ContainerState, ContainerSummary, Containerizer, CsiVolumes, CsiVolumesHandle, Helper,
@@ -84,4 +87,5 @@ pub use mesos_containerizer_api::{
 pub use oci_process::owner_for;
 pub use options::Options;
 pub use proxy_process::ProxyProcess;
+pub use runtime::has_containers_in;
 pub use sandbox::remove_sandbox;

@@ -11,11 +11,12 @@ mod update;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use libprocess::{Context, Future, Process, Promise, Time};
 use mesos_api::oci::ProcessOptions;
 use mesos_api::v1;
-use mesos_containerizer_api::{ContainerSummary, Id, Metrics, Timeline};
+use mesos_containerizer_api::{ContainerSummary, Download, Id, Metrics, Timeline};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use stout::proc;
@@ -36,6 +37,9 @@ use crate::{
     Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerState, Launched, Options,
     Termination,
 };
+
+/// How often the progress of a fetch is read.
+const DOWNLOAD_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Launches, monitors and destroys containers.
 pub(crate) struct ContainerizerProcess {
@@ -71,6 +75,8 @@ struct Container {
     awaited: bool,
     /// Whether there are URIs to fetch before the command runs.
     fetches: bool,
+    /// The latest progress of fetching them.
+    download: Option<Download>,
     timeline: Timeline,
     /// Dropped to interrupt the isolators that are preparing the container.
     alive: Option<Sender<()>>,
@@ -229,8 +235,10 @@ impl ContainerizerProcess {
             !images::wanted(&config).is_empty() || is_debug && parent.is_some_and(|it| it.record.has_image);
         let record = Record {
             has_image,
-            root_runs_images: parent
-                .map_or(has_image || process.is_some(), |parent| parent.record.root_runs_images),
+            placement: match parent {
+                Some(parent) => parent.record.placement.clone(),
+                None => self.options.isolation.placement(has_image || process.is_some()),
+            },
             keeps_volume_owners: process.as_ref().is_some_and(|process| process.prepares_volumes),
             directory: sandbox.clone(),
             user: config.user.clone(),
@@ -293,6 +301,7 @@ impl ContainerizerProcess {
             // The caller will wait for the container, which may have terminated by then.
             awaited: plan.id.is_root() && !plan.config.standalone,
             fetches: !plan.config.command.uris.is_empty(),
+            download: None,
             timeline: Timeline::default(),
             alive: Some(alive),
         };
@@ -360,6 +369,7 @@ impl ContainerizerProcess {
                 container.helper = HelperState::Alive(process);
                 if container.fetches && !container.is_destroying() {
                     container.timeline.enter(ContainerState::Fetching, cx.now());
+                    Self::poll_download(cx, id.clone(), process);
                 }
                 let exited = id.clone();
                 // The command's exit status is in a file, and the helper's own is irrelevant.
@@ -382,6 +392,25 @@ impl ContainerizerProcess {
                 self.fail_launch(cx, &id, error);
             }
         }
+    }
+
+    /// Follows the progress that the helper's fetch stage writes, until the launch ends.
+    fn poll_download(cx: &mut Context<Self>, id: Id, helper: Identity) {
+        cx.delay(DOWNLOAD_POLL_INTERVAL, move |p, cx| {
+            let directory = p.runtime.container(&id);
+            let read = move || directory.read_json::<Download>(ContainerDir::DOWNLOAD);
+            cx.run_blocking(read, move |p, cx, read| {
+                let Some(container) = p.containers.get_mut(&id) else { return };
+                if !matches!(container.state, State::Launching(_)) || container.process() != Some(helper) {
+                    return;
+                }
+                // The file is overwritten in place, so a read can be incomplete.
+                if let Ok(download) = read {
+                    container.download = download;
+                }
+                Self::poll_download(cx, id, helper);
+            });
+        });
     }
 
     fn launch_responded(&mut self, cx: &mut Context<Self>, id: &Id, response: Result<(), String>) {
@@ -521,6 +550,7 @@ fn summary(id: &Id, container: &Container, now: Time) -> ContainerSummary {
         stand_in: container.record.stand_in,
         log_directory: container.log_directory.clone(),
         states: container.timeline.spent(now),
+        download: container.download.clone().filter(|_| matches!(container.state, State::Launching(_))),
     }
 }
 

@@ -9,6 +9,7 @@
 //! | `launch_info` | agent | the helper's launch description: [`Spec`](crate::helper::Spec) |
 //! | `pid` | agent | the helper's pid |
 //! | `start_time` | agent | the helper's start time, to detect pid reuse |
+//! | `download` | helper | the progress of the URI that is being fetched |
 //! | `command_pid` | helper | the command's pid |
 //! | `message` | helper | why the command could not be started |
 //! | `stdin` | helper | the command's standard input or terminal, if clients can attach |
@@ -25,6 +26,7 @@ use mesos_containerizer_api::{Id, Limits};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::isolation::Placement;
 use crate::{ContainerClass, Termination, Volume};
 
 /// Far larger than any of these files, unless it contains a huge environment.
@@ -84,6 +86,16 @@ impl RuntimeDir {
     }
 }
 
+/// Returns whether `runtime_dir` has the state of a container whose sandbox is in `work_dir`. Blocks the calling thread.
+#[must_use]
+pub fn has_containers_in(runtime_dir: &Path, work_dir: &Path) -> bool {
+    let (runtime, Ok(work_dir)) = (RuntimeDir::new(runtime_dir), work_dir.canonicalize()) else {
+        return false;
+    };
+    let record = |id: &Id| runtime.container(id).read_json::<Record>(ContainerDir::CONFIG).ok()?;
+    runtime.list().unwrap_or_default().iter().filter_map(record).any(|it| it.directory.starts_with(&work_dir))
+}
+
 /// The runtime directory of one container.
 #[derive(Debug, Clone)]
 pub(crate) struct ContainerDir {
@@ -96,6 +108,7 @@ impl ContainerDir {
     pub(crate) const PID: &'static str = "pid";
     pub(crate) const START_TIME: &'static str = "start_time";
     pub(crate) const COMMAND_PID: &'static str = "command_pid";
+    pub(crate) const DOWNLOAD: &'static str = "download";
     pub(crate) const MESSAGE: &'static str = "message";
     pub(crate) const STATUS: &'static str = "status";
     pub(crate) const TERMINATION: &'static str = "termination";
@@ -248,9 +261,9 @@ pub(crate) struct Record {
     /// Whether it, or the container that it debugs, has an image.
     #[serde(default)]
     pub(crate) has_image: bool,
-    /// Whether its root container has an image, or is the executor of a group with images.
+    /// The cgroups of its root container.
     #[serde(default)]
-    pub(crate) root_runs_images: bool,
+    pub(crate) placement: Placement,
     /// Whether the owners of its volumes are left to a process with `ProcessOptions`.
     #[serde(default)]
     pub(crate) keeps_volume_owners: bool,

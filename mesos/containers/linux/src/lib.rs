@@ -35,6 +35,7 @@ pub mod program;
 pub mod reaper;
 pub mod seccomp;
 pub mod trace;
+pub mod trial;
 pub mod user_namespace;
 pub mod xfs;
 

@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use nix::sched::{CloneFlags, setns, unshare};
+use nix::sys::stat::{Mode, umask};
 use nix::sys::statfs::{NSFS_MAGIC, statfs};
 use nix::sys::wait::waitpid;
 use nix::unistd::Pid;
@@ -170,7 +171,7 @@ pub fn create_persistent_network(path: &Path) -> Result<(), KernelError> {
 }
 
 /// Runs `work` on a thread that has the mounts and root of the mount namespace `namespace`. The thread has
-/// its own working directory.
+/// its own working directory, and the umask 022, so that any user can pass the mount points that it creates.
 ///
 /// # Errors
 ///
@@ -178,6 +179,7 @@ pub fn create_persistent_network(path: &Path) -> Result<(), KernelError> {
 pub fn with_mounts_of(namespace: &File, work: impl FnOnce() -> io::Result<()> + Send) -> io::Result<()> {
     on_own_thread(|| {
         unshare(CloneFlags::CLONE_FS)?;
+        umask(Mode::from_bits_truncate(0o022));
         setns(namespace, CloneFlags::CLONE_NEWNS)?;
         work()
     })

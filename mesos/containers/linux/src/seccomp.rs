@@ -122,6 +122,15 @@ impl Filters {
         if !self.is_empty() {
             nix::sys::prctl::set_no_new_privs()?;
         }
+        self.apply_as_root()
+    }
+
+    /// Like [`apply`](Self::apply), but programs such as `sudo` keep working, as they do in Docker.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the kernel rejects a filter, or the caller lacks `CAP_SYS_ADMIN`.
+    pub fn apply_as_root(&self) -> io::Result<()> {
         self.0.iter().try_for_each(|filter| match filter {
             Filter::Plain(program) => install(program, 0),
             Filter::WithFlags { flags, program } => install(program, *flags),

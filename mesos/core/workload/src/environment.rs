@@ -100,7 +100,7 @@ mod tests {
     fn checkpointed_executor_gets_the_recovery_variables() {
         let environment = environment(true);
         assert_eq!(environment.get("MESOS_CHECKPOINT").map(String::as_str), Some("1"));
-        assert_eq!(environment.get("MESOS_RECOVERY_TIMEOUT").map(String::as_str), Some("15mins"));
+        assert_eq!(environment.get("MESOS_RECOVERY_TIMEOUT").map(String::as_str), Some("520weeks"));
         assert_eq!(environment.get("MESOS_SUBSCRIPTION_BACKOFF_MAX").map(String::as_str), Some("2secs"));
     }
 }

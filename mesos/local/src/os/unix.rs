@@ -12,3 +12,6 @@ pub(crate) fn launch_main(arguments: Vec<std::ffi::OsString>) -> ExitCode {
 
 /// The `main` of the Docker executor, if the system has one.
 pub(crate) const DOCKER_EXECUTOR_MAIN: Option<fn() -> ExitCode> = Some(mesos_docker::executor_main);
+
+/// The agents' `--isolation`. The default caps no CPU, so it suits a workstation too.
+pub(crate) const ISOLATION: &str = "";

@@ -40,7 +40,7 @@ pub(crate) async fn compose(
         work_dir: workload.work_dir.clone(),
         sandbox_directory: flags.sandbox_directory.clone().into(),
         enable_cfs: flags.cgroups_enable_cfs,
-        limit_swap: flags.cgroups_limit_swap,
+        limit_swap: flags.cgroups_limit_swap == Some(true),
         executor_environment: workload.environment.clone(),
         inherited_environment: workload.inherited_environment.clone(),
         isolates_gpus: super::gpus::are_isolated(flags),

@@ -4,7 +4,7 @@ use libprocess::Node;
 use mesos_images::Registries;
 use mesos_images::gc::GcConfig;
 use mesos_linux_containerizer::{Helper, Isolation};
-use mesos_provisioner::{Options, Provisioner, Puller};
+use mesos_provisioner::{Options, Provisioner};
 
 use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
@@ -38,22 +38,19 @@ pub(crate) async fn start(
         backend: flags.image_provisioner_backend,
         gc: gc.transpose().map_err(invalid("image_gc_config"))?,
         stall_timeout: flags.fetcher_stall_timeout,
-        puller: puller(helper),
+        puller: mesos_linux_containerizer::puller(helper),
+        helper_runner: mesos_linux_containerizer::rootless::helper_runner(),
         ..Options::new(&flags.docker_store_dir, flags.work_dir.join("provisioner"))
     };
     let started = Provisioner::start(node, options).await;
     started.map(Some).map_err(invalid("docker_store_dir"))
 }
 
-/// Returns the command that pulls images. The container helper binary also serves as the puller.
-fn puller(helper: &Helper) -> Puller {
-    let mut arguments = helper.arguments.clone();
-    arguments.push(mesos_linux_containerizer::PULL.to_owned());
-    Puller { program: helper.program.clone(), arguments }
-}
-
 impl AgentFlags {
     pub(crate) fn has_image_provider(&self, name: &str) -> bool {
-        self.image_providers.split(',').any(|listed| listed.trim().eq_ignore_ascii_case(name))
+        self.image_providers
+            .iter()
+            .flat_map(|names| names.split(','))
+            .any(|listed| listed.trim().eq_ignore_ascii_case(name))
     }
 }

@@ -1,6 +1,7 @@
 //! Isolation configuration from the flags.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use libprocess::Node;
 use mesos_api::v1::Resource;
@@ -55,6 +56,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
     }
     // Executors with an image mount the directory of the domain socket.
     allowed_host_paths.extend(std::path::absolute(flags.runtime_dir.join("sockets")));
+    let (volume_directories, mount_disks) = volume_places(flags, resources);
     Ok(IsolationOptions {
         isolation: flags.isolation.clone(),
         launcher: flags.launcher.clone(),
@@ -62,9 +64,9 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         cgroups_hierarchy: flags.cgroups_hierarchy.clone(),
         cgroups_root: flags.cgroups_root.clone().into(),
         cgroups_enable_cfs: flags.cgroups_enable_cfs,
-        cgroups_limit_swap: flags.cgroups_limit_swap,
+        cgroups_limit_swap: flags.cgroups_limit_swap == Some(true),
         cgroups_cpu_enable_pids_and_tids_count: flags.cgroups_cpu_enable_pids_and_tids_count,
-        cgroups_pids_max: flags.cgroups_pids_max,
+        cgroups_pids_max: Some(flags.cgroups_pids_max),
         default_container_open_files: flags.default_container_open_files,
         cgroups_net_cls_primary_handle: flags.cgroups_net_cls_primary_handle.clone(),
         cgroups_net_cls_secondary_handles: flags.cgroups_net_cls_secondary_handles.clone(),
@@ -100,6 +102,8 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         allow_unconfined_seccomp: flags.allow_unconfined_seccomp,
         allowed_host_paths,
         private_sandboxes: flags.private_sandboxes,
+        volume_directories,
+        mount_disks,
         use_image_user: flags.use_image_user,
         docker_ignore_runtime: flags.docker_ignore_runtime,
         host_path_volume_force_creation: flags.host_path_volume_force_creation.clone(),
@@ -107,6 +111,20 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         csi_volumes: None,
         gpus: None,
     })
+}
+
+/// Returns the directories of volumes that are not the work directory's own, and the roots of MOUNT disks.
+fn volume_places(flags: &AgentFlags, resources: &[Resource]) -> (Vec<PathBuf>, Vec<PathBuf>) {
+    let work_dir = mesos_os::canonicalize(&flags.work_dir).unwrap_or_else(|_| flags.work_dir.clone());
+    let sources = || resources.iter().filter_map(|resource| resource.disk.as_ref()?.source.as_ref());
+    let paths = sources().filter_map(|source| Some(work_dir.join(source.path.as_ref()?.root.as_ref()?)));
+    let mounts = sources().filter_map(|source| Some(work_dir.join(source.mount.as_ref()?.root.as_ref()?)));
+    let mut directories: BTreeSet<_> = paths.map(|root| root.join("volumes")).collect();
+    let local = work_dir.join(&flags.local_volumes_dir);
+    if flags.local_volumes && !local.starts_with(work_dir.join("csi")) {
+        directories.extend(["volumes", "snapshots"].map(|name| local.join(name)));
+    }
+    (directories.into_iter().collect(), mounts.collect())
 }
 
 /// Returns the ports that the network/ports isolator checks, or `None` for all.

@@ -31,6 +31,7 @@ pub(super) fn cluster(cluster: &Cluster) -> Vec<Finding> {
     findings.extend(resources::judge(cluster));
     findings.extend(cluster.daemons.iter().flat_map(unreadable_responses));
     findings.extend(cluster.daemons.iter().flat_map(network::judge));
+    findings.extend(cluster.daemons.iter().filter_map(isolation));
     findings.extend(cluster.daemons.iter().flat_map(security));
     findings
 }
@@ -65,6 +66,12 @@ fn unreadable_responses(daemon: &Daemon) -> Vec<Finding> {
     errors
         .filter_map(|(what, error)| Some(Finding::unchecked(&daemon.name, what, error?, GRANT_ACCESS)))
         .collect()
+}
+
+fn isolation(daemon: &Daemon) -> Option<Finding> {
+    let problem = format!("it has {}", daemon.observation.as_ref()?.unenforced.as_ref()?);
+    let fix = "run the agent as root on a host with writable cgroups, or accept this by setting --isolation";
+    Some(Finding::warning("isolation-unenforced", &daemon.name, problem, fix))
 }
 
 /// Returns the findings of `mesos security check`.

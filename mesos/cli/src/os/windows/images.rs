@@ -3,7 +3,6 @@
 use crate::commands::ImageSupport;
 
 pub(crate) const ARE_POSSIBLE: bool = false;
-pub(crate) const ISOLATOR: &str = "images/auto";
 
 pub(crate) fn prepare() -> anyhow::Result<ImageSupport> {
     Ok(ImageSupport::Unavailable("images need Linux: use --master with a Linux agent".to_owned()))

@@ -163,10 +163,10 @@ const AGENT: &[Check] = &[
         "use linux/nnp and linux/capabilities with --bounding_capabilities",
     ),
     (
-        |it| it.is_on("private_sandboxes"),
+        |it| it.is_on("private_sandboxes") && it.isolates(&["filesystem/linux"]),
         "sandboxes",
         "tasks can read each other's sandboxes",
-        "set --private_sandboxes",
+        "use filesystem/linux with --private_sandboxes",
     ),
     (
         |it| it.isolates(&["namespaces/pid"]) && it.is_on("disallow_sharing_agent_pid_namespace"),

@@ -3,14 +3,14 @@
 use std::fs::{File, OpenOptions, Permissions};
 use std::io::{self, Write};
 use std::os::unix::fs::{OpenOptionsExt, PermissionsExt, chown, fchown, symlink};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use mesos_linux::mounts::{self, Missing, PathHandle, Tree};
 use mesos_linux::namespaces::{Namespace, create_cgroup_namespace, with_mounts_of};
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
 use nix::fcntl::{OFlag, open};
-use nix::sys::stat::{Mode, SFlag, makedev, mknod};
+use nix::sys::stat::{Mode, SFlag, makedev, mknod, umask};
 
 use super::HelperError;
 use super::hooks::PendingHooks;
@@ -37,6 +37,16 @@ pub(super) fn join_cgroups(info: &LaunchInfo) -> Result<(), KernelError> {
 
 /// Enters the container's namespaces and sets up its mounts and root filesystem.
 pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
+    // Any user must be able to pass the mount points, and an image expects the umask that it has in Docker.
+    let inherited = umask(Mode::from_bits_truncate(0o022));
+    enter_namespaces(info)?;
+    if info.sandbox.is_none() {
+        umask(inherited);
+    }
+    Ok(())
+}
+
+fn enter_namespaces(info: &LaunchInfo) -> Result<(), KernelError> {
     let shared_memory = info.shared_memory_of.as_deref().map_or(Ok(None), copy_shared_memory)?;
     let hooks = info.hooks.as_ref().map_or(Ok(None), PendingHooks::of)?;
     // Enter the mount namespace last, because paths resolve differently afterward.
@@ -141,12 +151,8 @@ fn mount(mount: &Mount, info: &LaunchInfo) -> Result<(), KernelError> {
             let target = find(to, Missing::MakeDirectory)?;
             mounts::virtual_file_system(kind, &target.path(), options)
         }
-        Mount::Mask { directory, except } => {
-            let failed = |cause| KernelError::new("mount on", except, cause);
-            let sandbox = Tree::of(&find(&RootedPath::new(except, ""), Missing::Fail)?).map_err(failed)?;
-            mounts::virtual_file_system("tmpfs", directory, "mode=0755")?;
-            std::fs::create_dir_all(except).map_err(failed)?;
-            sandbox.attach(&PathHandle::at(except)?, false).map_err(failed)
+        Mount::Mask { directory, except, others } => {
+            mask(directory, &Vec::from_iter([except].into_iter().chain(others)))
         }
         Mount::Secret { data, to, make, user, staging } => {
             mounts::virtual_file_system("tmpfs", staging, "mode=0700")?;
@@ -187,6 +193,24 @@ fn mount(mount: &Mount, info: &LaunchInfo) -> Result<(), KernelError> {
     }
 }
 
+fn mask(directory: &Path, visible: &[&PathBuf]) -> Result<(), KernelError> {
+    let failed = |path: &Path, cause| KernelError::new("mount on", path, cause);
+    let copy = |path: &&PathBuf| {
+        // Only the agent can place a link at a volume's path.
+        let is_nested_sandbox = path.parent().is_some_and(|parent| parent.ends_with("containers"));
+        let source = if is_nested_sandbox { RootedPath::new(path, "") } else { RootedPath::at(path) };
+        Tree::of(&find(&source, Missing::Fail)?).map_err(|cause| failed(path, cause))
+    };
+    let trees: Vec<Tree> = visible.iter().map(copy).collect::<Result<_, _>>()?;
+    mounts::virtual_file_system("tmpfs", directory, "mode=0755")?;
+    for (path, tree) in visible.iter().zip(trees) {
+        let is_directory = tree.place().is_directory().map_err(|cause| failed(path, cause))?;
+        let target = in_root(path, if is_directory { Missing::MakeDirectory } else { Missing::MakeFile });
+        target.and_then(|target| tree.attach(&target, false)).map_err(|cause| failed(path, cause))?;
+    }
+    Ok(())
+}
+
 fn create_node(path: &Path, mount: &DeviceMount, info: &LaunchInfo) -> io::Result<()> {
     let kind = if mount.device.kind == cgroups::DeviceKind::Block { SFlag::S_IFBLK } else { SFlag::S_IFCHR };
     let [major, minor] =
@@ -208,7 +232,7 @@ fn write_secret(path: &Path, data: &[u8], user: Option<&str>, info: &LaunchInfo)
     }
 }
 
-/// Applies resource limits and the capability bounding set, keeping the privileges needed to switch users.
+/// Applies the limits that need privileges, keeping those needed to switch users.
 pub(super) fn limit(info: &LaunchInfo) -> Result<(), HelperError> {
     for (name, soft, hard) in &info.rlimits {
         let value = |limit: &Option<u64>| limit.map_or("unlimited".to_owned(), |limit| limit.to_string());
@@ -218,7 +242,7 @@ pub(super) fn limit(info: &LaunchInfo) -> Result<(), HelperError> {
     if let Some(bounding) = info.bounding_capabilities {
         bounding.limit_bounding_set().map_err(HelperError::setup("set the capability bounding set"))?;
     }
-    Ok(())
+    info.image_seccomp.apply_as_root().map_err(HelperError::setup("apply the seccomp filter"))
 }
 
 /// Drops the remaining privileges. This must be the last step before executing the command.

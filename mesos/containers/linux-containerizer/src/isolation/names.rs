@@ -26,11 +26,12 @@ const VOLUMES: [(&str, &str); 6] = [
 ];
 
 /// The name in `--isolation` that adds the isolators for images, only to the containers that have one.
-pub const IMAGES_AUTO: &str = "images/auto";
+pub(super) const IMAGES_AUTO: &str = "images/auto";
 
-const FOR_IMAGES: [&str; 9] = [
+const FOR_IMAGES: [&str; 10] = [
     "filesystem/linux",
     "docker/runtime",
+    "docker/seccomp",
     "volume/host_path",
     "volume/image",
     "volume/sandbox_path",
@@ -40,10 +41,11 @@ const FOR_IMAGES: [&str; 9] = [
     "cgroups/mem",
 ];
 
-/// Returns the isolators that [`IMAGES_AUTO`] adds to `listed`, if the flag has it.
+/// Returns the isolators that [`IMAGES_AUTO`] adds to `listed`, if the flag has it: those that work on this host.
 pub(super) fn for_images(options: &IsolationOptions, listed: &[&str]) -> Vec<&'static str> {
     let is_wanted = options.isolation.split(',').any(|name| name.trim() == IMAGES_AUTO);
-    FOR_IMAGES.into_iter().filter(|name| is_wanted && !listed.contains(name)).collect()
+    let added = FOR_IMAGES.into_iter().filter(|name| is_wanted && !listed.contains(name));
+    added.filter(|name| super::defaults::try_for_images(name, options).is_ok()).collect()
 }
 
 /// Returns the isolators that the flag selects for all containers, in the order in which they prepare a container.
@@ -107,20 +109,24 @@ fn unknown(name: &str) -> String {
     format!("unknown isolator '{name}': expected one of {}", known.join(", "))
 }
 
+/// Returns the controller of a cgroups isolator.
+pub(super) fn controller_of<'a>(isolator: &'a str, hierarchies: &Hierarchies) -> &'a str {
+    match isolator.trim_prefix("cgroups/") {
+        "mem" => "memory",
+        "blkio" if hierarchies.find("blkio").is_none() => "io",
+        name => name,
+    }
+}
+
 /// Returns the cgroups isolators whose controllers this host has. `perf_event` is included only if events are
 /// configured.
 fn all_cgroups(options: &IsolationOptions) -> Vec<&'static str> {
     let hierarchies = Hierarchies::mounted().unwrap_or_default();
-    let controller = |name: &str| match name {
-        "mem" => "memory".to_owned(),
-        "blkio" if hierarchies.find("blkio").is_none() => "io".to_owned(),
-        name => name.to_owned(),
-    };
     let all = ISOLATORS.iter().filter_map(|row| Some((row.name, row.name.strip_prefix("cgroups/")?)));
     let is_available = |name| {
-        let controller = controller(name);
-        match hierarchies.find(&controller) {
-            Some(hierarchy) => hierarchy.may_use(&options.cgroups_root, &controller),
+        let controller = controller_of(name, &hierarchies);
+        match hierarchies.find(controller) {
+            Some(hierarchy) => hierarchy.may_use(&options.cgroups_root, controller),
             None => built_in(options, &hierarchies, name).is_some(),
         }
     };

@@ -127,6 +127,10 @@ pub struct IsolationOptions {
     pub allowed_host_paths: Vec<PathBuf>,
     /// `--private_sandboxes`: whether a container sees only its own sandbox.
     pub private_sandboxes: bool,
+    /// The directories outside `work_dir` that hold only volumes.
+    pub volume_directories: Vec<PathBuf>,
+    /// The roots of MOUNT disks, each of which is a volume.
+    pub mount_disks: Vec<PathBuf>,
     /// `--use_image_user`: whether to apply an image's `USER`.
     pub use_image_user: bool,
     /// `--docker_ignore_runtime`: whether to ignore an image's runtime configuration.
@@ -183,6 +187,8 @@ impl Default for IsolationOptions {
             allow_unconfined_seccomp: true,
             allowed_host_paths: vec!["/".into()],
             private_sandboxes: false,
+            volume_directories: Vec::new(),
+            mount_disks: Vec::new(),
             use_image_user: false,
             docker_volume_chown: false,
             volume_gid_range: None,

@@ -32,6 +32,7 @@ const BUILT_IN: [&str; 2] = ["devices", "perf_event"];
 #[derive(Debug, Clone)]
 pub(super) struct Controller {
     hierarchy: Hierarchy,
+    /// The parent of the cgroups of new containers.
     root: PathBuf,
     /// The controller's name in cgroups v2.
     name: String,
@@ -109,13 +110,14 @@ impl Controller {
         self.owner(subject) == subject.id.names()
     }
 
-    fn cgroup_of(&self, names: &[String]) -> Cgroup {
-        Cgroup::new(&self.hierarchy, self.root.join(cgroup_of(names)))
+    /// Returns the cgroup of the container's root.
+    fn outermost(&self, subject: &Subject) -> Cgroup {
+        subject.record.placement.cgroup(&self.hierarchy, subject.id.root().names())
     }
 
     /// Returns the cgroup that the container runs in.
     pub(super) fn cgroup(&self, subject: &Subject) -> Cgroup {
-        self.cgroup_of(self.owner(subject))
+        subject.record.placement.cgroup(&self.hierarchy, self.owner(subject))
     }
 
     /// Creates and returns the container's cgroup if it has its own. Other containers join the enclosing
@@ -127,7 +129,7 @@ impl Controller {
             if subject.id.is_root() {
                 self.restore_root()?;
             } else if let Some(above) = cgroup_of(subject.id.names()).parent() {
-                self.hierarchy.prepare(&self.root.join(above), &self.name)?;
+                self.hierarchy.prepare(&subject.record.placement.root.join(above), &self.name)?;
             }
             cgroup.create()?;
         }

@@ -2,5 +2,6 @@
 
 mod driver;
 pub(super) mod runtime;
+pub(super) mod seccomp;
 mod user;
 pub(super) mod volume;

@@ -1,57 +1,183 @@
-//! `--private_sandboxes`: hides each sandbox even from containers of the same user.
+//! `--private_sandboxes`: keeps sandboxes and volumes from the host's accounts and from other containers.
 //!
-//! On the host, only root can enter the directories that hold sandboxes and images. A container gets an empty
-//! file system in place of that directory, with its own sandbox mounted at the usual path. A persistent volume
-//! is closed to other users, unless the container has a shared one.
+//! The directories that hold them are closed, so that only the agent's user can enter. A container gets an empty file
+//! system in place of each, with its own sandbox and volumes mounted at their usual paths.
+//!
+//! A container without such mounts needs those directories open. While there is one, each sandbox and volume is closed
+//! by its own mode instead, which does not stop other containers of the same user.
 
 use std::fs::{self, Permissions};
+use std::io;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use mesos_linux::trial::Trial;
 
 use super::{BoxError, Isolator, Launch, Subject};
-use crate::IsolationOptions;
+use crate::helper::Spec;
 use crate::launch_info::{LaunchInfo, Mount};
+use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::volumes::resolve_links;
+use crate::{IsolationOptions, rootless, sandbox};
 
-const DIRECTORIES: [&str; 3] = ["slaves", "containers", "provisioner"];
+/// The directories of `--work_dir` with data of containers.
+const DIRECTORIES: [&str; 6] = ["slaves", "containers", "provisioner", "meta", "volumes", "csi"];
 
 /// The sticky bit distinguishes this mode from one that an operator has set.
 const CLOSED: u32 = 0o1700;
 
-struct PrivateSandboxes(Vec<PathBuf>);
+/// The permissions of accounts that are neither the owner nor in its group.
+const OTHERS: u32 = 0o007;
 
-/// Closes the directories, or opens them again if the flag has been removed.
-pub(crate) fn create(options: &IsolationOptions) -> Result<Option<Box<dyn Isolator>>, BoxError> {
-    let directories = DIRECTORIES.map(|name| options.work_dir.join(name));
+struct PrivateSandboxes {
+    directories: Vec<PathBuf>,
+    /// They are hidden like the directories, but belong to their volumes' users.
+    mount_disks: Vec<PathBuf>,
+    access: Access,
+    /// The directories that are still to be closed.
+    open: Mutex<Vec<PathBuf>>,
+}
+
+/// How containers reach their own sandboxes and volumes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Access {
+    /// They run as the agent's user.
+    AsOwner,
+    /// Through their own mounts.
+    Mounted,
+    /// Through the host's directories, which must stay open.
+    Direct,
+}
+
+/// Opens the directories again if containers need that, or if the flag is off.
+pub(crate) fn create(options: &IsolationOptions, all_have_mounts: bool) -> Option<Box<dyn Isolator>> {
+    let access = match rootless::is_privileged() {
+        false => Access::AsOwner,
+        true if all_have_mounts && Trial::of_host().mounts.is_ok() => Access::Mounted,
+        true => Access::Direct,
+    };
+    let work_dir = options.work_dir.canonicalize().unwrap_or_else(|_| options.work_dir.clone());
+    let mut directories = Vec::from(DIRECTORIES.map(|name| work_dir.join(name)));
+    directories.extend(options.volume_directories.iter().filter(|it| !work_dir.starts_with(it)).cloned());
+    if !options.private_sandboxes || access == Access::Direct {
+        directories.iter().filter(|it| is_closed(it)).for_each(|path| change_mode(path, |_| 0o755));
+    }
     if !options.private_sandboxes {
-        for path in directories.iter().filter(|it| it.metadata().is_ok_and(|it| it.mode() & 0o7777 == CLOSED))
-        {
-            fs::set_permissions(path, Permissions::from_mode(0o755))?;
+        return None;
+    }
+    // A container can hide only a directory that exists at its launch. The parts that use one report a failure.
+    directories.iter().for_each(|path| drop(fs::create_dir(path)));
+    let mount_disks = options.mount_disks.iter().filter(|it| !work_dir.starts_with(it)).cloned().collect();
+    let open = directories.iter().filter(|it| access != Access::Direct && !is_closed(it)).cloned().collect();
+    Some(Box::new(PrivateSandboxes { directories, mount_disks, access, open: Mutex::new(open) }))
+}
+
+fn is_closed(directory: &Path) -> bool {
+    directory.metadata().is_ok_and(|it| it.mode() & 0o7777 == CLOSED)
+}
+
+/// A failure is only logged, because a file system without modes must not stop a task.
+fn change_mode(path: &Path, change: impl Fn(u32) -> u32) {
+    let apply = || -> io::Result<()> {
+        let directory = fs::File::from(sandbox::open_directory(path)?);
+        let mode = directory.metadata()?.mode() & 0o7777;
+        if change(mode) == mode {
+            Ok(())
+        } else {
+            directory.set_permissions(Permissions::from_mode(change(mode)))
         }
-        return Ok(None);
+    };
+    match apply() {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => {
+            tracing::warn!(path = %path.display(), %error, "failed to set who may enter a directory");
+        }
+        _ => {}
     }
-    if !options.uses("filesystem/linux") {
-        return Err(
-            "filesystem/linux is required: add it to --isolation, or set --no-private_sandboxes".into()
-        );
+}
+
+/// Returns whether a running root container reaches its files through `directory` on the host.
+fn passes_through(container: &ContainerDir, directory: &Path) -> bool {
+    let Ok(Some(spec)) = container.read_json::<Spec>(ContainerDir::LAUNCH_INFO) else { return false };
+    let record = container.read_json::<Record>(ContainerDir::CONFIG).ok().flatten();
+    let is_plugin = spec.user.is_none() && record.is_some_and(|record| record.standalone);
+    let has_own_root = spec.stand_in || spec.task.is_some() || spec.isolation.rootfs.is_some();
+    !is_plugin && !has_own_root && !spec.isolation.mounts.iter().any(|mount| mount.hides(directory))
+}
+
+impl PrivateSandboxes {
+    fn open(&self) -> MutexGuard<'_, Vec<PathBuf>> {
+        self.open.lock().unwrap_or_else(PoisonError::into_inner)
     }
-    let mut closed = Vec::new();
-    for path in directories {
-        fs::create_dir_all(&path)?;
-        fs::set_permissions(&path, Permissions::from_mode(CLOSED))?;
-        closed.extend([path.canonicalize()?, path]);
+
+    /// Closes the directories that none of the root containers needs.
+    fn close(&self, containers: &[ContainerDir]) {
+        self.open().retain(|directory| {
+            let is_needed =
+                self.access == Access::Mounted && containers.iter().any(|it| passes_through(it, directory));
+            if !is_needed {
+                change_mode(directory, |_| CLOSED);
+            }
+            is_needed || !directory.exists()
+        });
     }
-    Ok(Some(Box::new(PrivateSandboxes(closed))))
+
+    /// Returns whether a directory above keeps others from a container's path. An image waits for that, because
+    /// its programs often change their user.
+    fn is_covered(&self, path: &Path, record: &Record) -> bool {
+        let is_coming = record.has_image && self.access == Access::Mounted;
+        self.directories.iter().any(|it| path.starts_with(it) && (is_coming || is_closed(it)))
+    }
+
+    /// Refuses a host path that leads into the data of another container.
+    fn check_host_paths(&self, launch: &Launch<'_>) -> Result<(), BoxError> {
+        let own: Vec<&Path> = launch.parent.into_iter().chain([launch.subject]).flat_map(own_paths).collect();
+        for volume in launch.config.container.iter().flat_map(|container| &container.volumes) {
+            let typed = volume.source.as_ref().and_then(|source| source.host_path.as_ref());
+            let path = typed.map(|it| &it.path).or(volume.host_path.as_ref()).map(Path::new);
+            let Some(Ok(real)) = path.filter(|it| it.is_absolute()).map(Path::canonicalize) else { continue };
+            let is_within = |directory: &Path| directory.canonicalize().is_ok_and(|it| real.starts_with(it));
+            if self.directories.iter().any(|it| is_within(it)) && !own.iter().any(|it| is_within(it)) {
+                return Err(format!(
+                    "volume source '{}' holds data of other containers, which requires --no-private_sandboxes",
+                    real.display()
+                )
+                .into());
+            }
+        }
+        Ok(())
+    }
+}
+
+fn own_paths(Subject { record, .. }: &Subject) -> impl Iterator<Item = &Path> {
+    let volumes = record.volumes.iter().map(|volume| volume.directory.as_path());
+    [record.directory.as_path()].into_iter().chain(volumes)
 }
 
 impl Isolator for PrivateSandboxes {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
+        self.close(&Vec::from_iter(subjects.iter().filter(|it| it.id.is_root()).map(|it| it.root.clone())));
+        Ok(())
+    }
+
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
-        let sandbox = &launch.subject.record.directory;
-        if info.has_mounts()
-            && info.rootfs.is_none()
-            && let Some(directory) = self.0.iter().find(|it| sandbox.starts_with(it))
-        {
-            info.mounts.push(Mount::Mask { directory: directory.clone(), except: sandbox.clone() });
+        // A storage plugin is part of the agent.
+        if launch.config.privileged || !launch.config.shared_directories.is_empty() {
+            return Ok(());
+        }
+        self.check_host_paths(launch)?;
+        let record = &launch.subject.record;
+        if self.access == Access::Mounted && info.has_mounts() && info.rootfs.is_none() {
+            let own: Vec<&Path> = own_paths(launch.subject).collect();
+            let hidden = self.directories.iter().chain(&self.mount_disks).filter(|it| it.is_dir());
+            info.mounts.extend(hidden.map(|directory| Mount::hiding(directory, &own)));
+        }
+        if !record.debug && !self.is_covered(&record.directory, record) {
+            change_mode(&record.directory, |mode| mode & !OTHERS);
+        }
+        // Its sandbox is in that of its parent.
+        if let Some(parent) = launch.parent.filter(|parent| parent.record.user != record.user) {
+            change_mode(&parent.record.directory, |mode| mode | 0o001);
         }
         self.update(launch.subject)
     }
@@ -60,11 +186,16 @@ impl Isolator for PrivateSandboxes {
         if record.resources.iter().any(|resource| resource.shared.is_some()) {
             return Ok(());
         }
-        let roots = record.volumes.iter().filter_map(|volume| resolve_links(&volume.directory).ok()?);
-        for (path, metadata) in roots.filter(|(_, it)| it.is_dir() && it.mode() & 0o007 != 0) {
-            if let Err(error) = fs::set_permissions(&path, Permissions::from_mode(metadata.mode() & 0o7770)) {
-                tracing::warn!(path = %path.display(), %error, "failed to close a volume to other users");
-            }
+        let open = record.volumes.iter().filter(|volume| !self.is_covered(&volume.directory, record));
+        let roots = open.filter_map(|volume| resolve_links(&volume.directory).ok()?);
+        roots.filter(|(_, it)| it.is_dir()).for_each(|(path, _)| change_mode(&path, |mode| mode & !OTHERS));
+        Ok(())
+    }
+
+    fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
+        if !self.open().is_empty() {
+            let roots = runtime.list()?.into_iter().filter(|id| id.is_root());
+            self.close(&Vec::from_iter(roots.map(|id| runtime.container(&id))));
         }
         Ok(())
     }

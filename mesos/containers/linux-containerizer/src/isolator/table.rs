@@ -62,6 +62,7 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "linux/devices" => Isolator(linux::devices::create),
     "linux/nnp" => Isolator(linux::nnp::create),
     "linux/seccomp" => Isolator(linux::seccomp::create),
+    "docker/seccomp" => Isolator(docker::seccomp::create),
     "network/cni" => Isolator(network::cni::create),
     "network/ports" => Isolator(network::ports::create),
     "network/port_mapping" => Unsupported("use network/cni for per-container networks with port mappings"),

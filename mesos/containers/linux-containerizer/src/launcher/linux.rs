@@ -47,13 +47,11 @@ impl LinuxLauncher {
         Ok(launcher)
     }
 
-    /// Returns a container's cgroup, which may not exist.
-    pub(crate) fn cgroup(&self, id: &Id) -> Cgroup {
-        Cgroup::new(&self.hierarchy, self.root.join(cgroup_of(id.names())))
+    pub(crate) fn hierarchy(&self) -> &Hierarchy {
+        &self.hierarchy
     }
 
-    pub(crate) fn prepare(&self, id: &Id, info: &mut LaunchInfo) -> Result<(), KernelError> {
-        let cgroup = self.cgroup(id);
+    pub(crate) fn prepare(cgroup: Cgroup, info: &mut LaunchInfo) -> Result<(), KernelError> {
         cgroup.create()?;
         info.join(&cgroup)?;
         info.launcher = Some(cgroup);

@@ -105,7 +105,7 @@ impl ContainerizerProcess {
             (HelperState::Alive(helper), Stage::Waiting) => {
                 *stage = Stage::Killing;
                 let scanner = Arc::clone(&self.scanner);
-                let cgroup = self.options.isolation.launcher().map(|launcher| launcher.cgroup(id));
+                let cgroup = self.options.isolation.launcher_cgroup(id, &container.record);
                 let (id, destroy_timeout) = (id.clone(), self.options.destroy_timeout);
                 let members = Arc::new(ContainerProcesses { helper, cgroup, scanner });
                 cx.run(members.end(destroy_timeout), move |p, cx, terminated| p.killed(cx, &id, terminated));

@@ -25,7 +25,10 @@ impl ContainerizerProcess {
         let Some(id) = Id::new(id).ok().filter(can_freeze) else { return Future::ready(None) };
         let supervisors = id.subtree(&self.containers).filter_map(|(_, container)| container.process());
         let target = Target {
-            cgroup: self.options.isolation.launcher_cgroup(&id),
+            cgroup: self
+                .containers
+                .get(&id)
+                .and_then(|it| self.options.isolation.launcher_cgroup(&id, &it.record)),
             supervisors: supervisors.map(|process| (process.pid, process.start_ticks)).collect(),
             timeout,
         };

@@ -9,6 +9,7 @@ use mesos_containerizer_api::{Id, Timeline};
 use tracing::{info, warn};
 
 use super::{Container, ContainerizerProcess, HelperState, State, Terminated, Update};
+use crate::isolation::{Isolation, Placement};
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Record, RuntimeDir, TerminationRecord};
 use crate::watch::{self, Identity};
@@ -18,6 +19,7 @@ use crate::{ContainerError, ContainerState, Recovered, Termination};
 struct CheckpointedContainer {
     id: Id,
     record: Option<Record>,
+    placement: Placement,
     helper: Option<Identity>,
     termination: Option<Termination>,
 }
@@ -25,9 +27,9 @@ struct CheckpointedContainer {
 impl ContainerizerProcess {
     pub(crate) fn recover(&mut self, cx: &mut Context<Self>, checkpointed: Vec<Recovered>) -> Future<()> {
         let (promise, recovered) = Promise::pair();
-        let runtime = self.runtime.clone();
+        let (runtime, isolation) = (self.runtime.clone(), self.options.isolation.clone());
         cx.run_blocking(
-            move || scan(&runtime),
+            move || scan(&runtime, &isolation),
             move |p, cx, found| match found {
                 Ok(found) => {
                     let to_destroy = p.register_recovered(cx, found, &checkpointed);
@@ -88,7 +90,7 @@ impl ContainerizerProcess {
             .iter()
             .filter_map(|recovered| Some((Id::new(&recovered.container_id).ok()?, recovered)))
             .collect();
-        for CheckpointedContainer { id, record, helper, termination } in found {
+        for CheckpointedContainer { id, record, placement, helper, termination } in found {
             let claim = wanted.remove(&id);
             let standalone = record.as_ref().filter(|record| record.standalone && id.is_root());
             let standalone = standalone.map(|record| record.directory.clone());
@@ -104,7 +106,7 @@ impl ContainerizerProcess {
                 (Some(record), None) => !record.debug,
                 (None, None) => false,
             };
-            let mut record = record.unwrap_or_else(|| unrecorded(claim));
+            let mut record = Record { placement, ..record.unwrap_or_else(|| unrecorded(claim)) };
             if let Some(claim) = claim {
                 record.resources = claim.resources.clone().into();
             }
@@ -151,6 +153,7 @@ impl ContainerizerProcess {
             // The agent can wait only after recovery, and the container may terminate before then.
             awaited,
             fetches: false,
+            download: None,
             timeline,
             alive: None,
         };
@@ -181,21 +184,24 @@ fn unrecorded(claim: Option<&Recovered>) -> Record {
     Record { directory: claim.map(|claim| claim.directory.clone()).unwrap_or_default(), ..Record::default() }
 }
 
-fn scan(runtime: &RuntimeDir) -> io::Result<Vec<CheckpointedContainer>> {
+fn scan(runtime: &RuntimeDir, isolation: &Isolation) -> io::Result<Vec<CheckpointedContainer>> {
     let ids = runtime.list()?;
-    Ok(ids.into_iter().map(|id| read_container(&runtime.container(&id), id)).collect())
+    Ok(ids.into_iter().map(|id| read_container(runtime, isolation, id)).collect())
 }
 
 /// Reads a container's checkpointed state. Unreadable files count as missing, and a container that then
 /// cannot be claimed is destroyed.
-fn read_container(directory: &ContainerDir, id: Id) -> CheckpointedContainer {
+fn read_container(runtime: &RuntimeDir, isolation: &Isolation, id: Id) -> CheckpointedContainer {
+    let directory = &runtime.container(&id);
     let record = directory.read_json::<Record>(ContainerDir::CONFIG).unwrap_or_else(|error| {
         warn!(container = %id, %error, "failed to read the container's checkpointed config");
         None
     });
     let termination = directory.read_json::<TerminationRecord>(ContainerDir::TERMINATION).ok().flatten();
+    let recorded = record.as_ref().map(|record| record.placement.clone()).filter(|it| !it.is_unknown());
     CheckpointedContainer {
         record,
+        placement: recorded.unwrap_or_else(|| isolation.find_placement(runtime, &id)),
         helper: helper(directory),
         termination: termination.map(Termination::from),
         id,

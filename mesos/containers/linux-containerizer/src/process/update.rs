@@ -70,7 +70,7 @@ impl ContainerizerProcess {
         let Some(container) = self.containers.get_mut(id) else { return };
         let Container { record, update, helper, state, .. } = container;
         // The sandbox is not ready until the helper has started, nor are the mounts until the command runs.
-        let needs_mounts = record.rootfs.is_some() || record.read_only_volumes().next().is_some();
+        let needs_mounts = record.rootfs.is_some() || !record.volumes.is_empty();
         let is_early =
             *helper == HelperState::Starting || (needs_mounts && matches!(state, State::Launching(_)));
         if is_early || update.busy || update.waiting.is_empty() {
@@ -93,7 +93,10 @@ impl ContainerizerProcess {
                 None => change.apply(&record.directory, record.user.as_deref()),
                 Some(_) => change.mount(&subject),
             };
-            let applied = applied.and_then(|()| isolation.update(&subject));
+            let mut applied = applied.and_then(|()| isolation.update(&subject));
+            if !record.stand_in && record.rootfs.is_none() {
+                applied = applied.and_then(|()| change.reveal(&subject));
+            }
             // Checkpoint only after success, so that a missing symlink is not considered present after a
             // crash.
             if applied.is_ok()

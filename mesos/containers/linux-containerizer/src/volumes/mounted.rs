@@ -1,5 +1,5 @@
 //! Mounts and unmounts volumes in a running container when a symlink is not enough: the container has its own
-//! root filesystem, or the volume is read-only.
+//! root filesystem, it does not see the host's volumes, or the volume is read-only.
 
 use std::fs::File;
 use std::io;
@@ -33,6 +33,33 @@ impl VolumeChange {
         for volume in &self.add {
             let read_only = subject.record.is_read_only(volume);
             attach(&mounts, &volume.directory, &sandbox.join(&volume.path), read_only)
+                .map_err(ContainerError::file("mount", &volume.directory))?;
+        }
+        Ok(())
+    }
+
+    /// Makes the targets of the links follow the change, in a container that sees the host's files but only its own
+    /// volumes. Idempotent and blocking.
+    pub(crate) fn reveal(&self, subject: &Subject) -> Result<(), ContainerError> {
+        let record = &subject.record;
+        if self.remove.is_empty() && record.volumes.is_empty() {
+            return Ok(());
+        }
+        let found = subject.directory.read_json::<Spec>(ContainerDir::LAUNCH_INFO).and_then(|spec| {
+            let may_hide = spec.is_some_and(|spec| spec.isolation.has_mounts() && spec.task.is_none());
+            if may_hide { own_mounts(&subject.directory) } else { Ok(None) }
+        });
+        let found = found.map_err(ContainerError::file("enter the container of", &record.directory))?;
+        let Some(mounts) = found else { return Ok(()) };
+        let is_kept = |directory| record.volumes.iter().any(|volume| volume.directory == directory);
+        for directory in self.remove.iter().map(|it| it.directory.as_path()).filter(|it| !is_kept(*it)) {
+            // A read-only mount can cover the writable one.
+            detach(&mounts, directory, directory)
+                .and_then(|()| detach(&mounts, directory, directory))
+                .map_err(ContainerError::file("unmount", directory))?;
+        }
+        for volume in &record.volumes {
+            attach(&mounts, &volume.directory, &volume.directory, record.is_read_only(volume))
                 .map_err(ContainerError::file("mount", &volume.directory))?;
         }
         Ok(())

@@ -52,6 +52,12 @@ impl Hierarchies {
         Ok(Self::parse(&mounts))
     }
 
+    /// Returns the hierarchies of a host that has only version 2, mounted at `path`.
+    #[must_use]
+    pub fn of_unified(path: &Path) -> Self {
+        Self { v1: BTreeMap::new(), v2: Some(path.to_owned()) }
+    }
+
     fn parse(mounts: &[u8]) -> Self {
         let mut found = Self::default();
         for mount in table::parse(mounts) {
@@ -203,7 +209,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_owned();
         fs::write(path.join("cgroup.controllers"), "cpu memory\n").unwrap();
-        let hierarchies = Hierarchies { v1: BTreeMap::new(), v2: Some(path.clone()) };
+        let hierarchies = Hierarchies::of_unified(&path);
         let hierarchy = hierarchies.find("memory").unwrap();
         assert_eq!((hierarchy.version, hierarchies.find("io")), (Version::V2, None));
         fs::create_dir_all(path.join("mesos/x")).unwrap();

@@ -1,4 +1,4 @@
-//! The default profile of a secure agent.
+//! The profiles that need no file.
 
 use super::profile::{Argument, Rule};
 use super::{Abi, Profile};
@@ -72,5 +72,26 @@ impl Profile {
             syscalls,
             ..Self::default()
         }
+    }
+
+    /// Returns Docker's default rules for a container with Docker's default capabilities. Denied calls fail with
+    /// `EPERM`.
+    #[must_use]
+    pub fn docker() -> Self {
+        let mut profile = Self { default_errno_ret: Some(libc::EPERM as u32), ..Self::builtin() };
+        let rule = |action: &str, name: &str, errno_ret| Rule {
+            name: name.to_owned(),
+            action: action.to_owned(),
+            errno_ret,
+            ..Rule::default()
+        };
+        profile.syscalls.extend(["chroot", "modify_ldt"].map(|name| rule(ALLOW, name, None)));
+        // The C library falls back to `clone` only after this error.
+        profile.syscalls.push(rule(DENY, "clone3", Some(libc::ENOSYS as u32)));
+        profile
+    }
+
+    pub(crate) fn permissive() -> Self {
+        Self { default_action: ALLOW.to_owned(), ..Self::default() }
     }
 }

@@ -15,7 +15,7 @@ use super::{Spec, is_default};
 pub struct File {
     /// Where the file appears: in the sandbox, or with an image at an absolute path.
     pub path: String,
-    /// Its content, as a template. CRLF becomes LF.
+    /// Its content, as a template.
     pub template: Option<String>,
     /// Instead of `template`: a file beside the job file. `mesos job` reads it, and sends its content as
     /// `template`, without a BOM.

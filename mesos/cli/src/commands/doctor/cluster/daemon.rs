@@ -46,6 +46,8 @@ pub(crate) struct Observation {
     pub(crate) is_unsupported_release: bool,
     pub(crate) settings: Fact<Settings>,
     pub(crate) metrics: Fact<Metrics>,
+    /// The default isolation that an agent's host cannot enforce, and why.
+    pub(crate) unenforced: Option<String>,
 }
 
 /// The limits of how far a system clock is ahead of this machine's, in seconds. The interval covers the
@@ -146,6 +148,10 @@ impl Observation {
             within(timeout.saturating_mul(SECURITY_REQUESTS), examine_as(role, api)),
             within(timeout, metrics(api))
         );
+        let unenforced = match role {
+            Role::Agent if settings.is_ok() => within(timeout, unenforced(api)).await.ok().flatten(),
+            _ => None,
+        };
         let lacks_release = version.as_ref().is_ok_and(|it| it.release.is_none());
         let is_unsupported_release = lacks_release && crate::release::is_unsupported(api).await;
         Ok(Self {
@@ -154,6 +160,7 @@ impl Observation {
             is_unsupported_release,
             settings: settings.map_err(reason),
             metrics: metrics.map_err(reason),
+            unenforced,
         })
     }
 }
@@ -173,6 +180,12 @@ async fn clock_and_version(api: &Api) -> anyhow::Result<(Fact<ClockOffset>, Fact
 async fn metrics(api: &Api) -> anyhow::Result<Metrics> {
     let body = api.endpoint(Method::GET, "/metrics/snapshot").await?;
     serde_json::from_slice(&body).context("the response of /metrics/snapshot is invalid")
+}
+
+async fn unenforced(api: &Api) -> anyhow::Result<Option<String>> {
+    let body = api.identified().endpoint(Method::GET, "/flags").await?;
+    let response: serde_json::Value = serde_json::from_slice(&body)?;
+    Ok(response["unenforced"].as_str().map(str::to_owned))
 }
 
 fn seconds(time: SystemTime) -> f64 {

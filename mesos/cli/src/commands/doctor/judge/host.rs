@@ -103,7 +103,7 @@ fn cgroups(machine: &Machine) -> Option<Finding> {
             list(&missing.in_kernel)
         );
         let runs_agent = machine.daemons.iter().flatten().any(|daemon| daemon.role == Role::Agent);
-        // The packaged agent does not start without its controllers, so its unit also counts.
+        // The packaged agent may only be stopped, so its unit also counts.
         let report =
             if runs_agent || !missing.in_unit.is_empty() { Finding::error } else { Finding::warning };
         return Some(report("cgroup-controllers", THIS_MACHINE, problem, ENABLE));

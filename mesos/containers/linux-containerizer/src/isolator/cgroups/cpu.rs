@@ -24,7 +24,6 @@ struct Cpu {
     cpu: Controller,
     /// The `cpuacct` controller. In cgroups v2, the `cpu` controller does its own accounting.
     accounting: Option<Controller>,
-    limits: bool,
     counts: bool,
     revocable_low_priority: bool,
 }
@@ -38,7 +37,6 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
     Ok(Box::new(Cpu {
         cpu,
         accounting,
-        limits: options.cgroups_enable_cfs,
         counts: options.cgroups_cpu_enable_pids_and_tids_count,
         revocable_low_priority: options.revocable_cpu_low_priority,
     }))
@@ -54,7 +52,8 @@ impl Cpu {
         let Some(cpus) = subject.record.resources.limits().cpus else { return Ok(()) };
         let revocable = self.revocable_low_priority && subject.record.resources.has_revocable("cpus");
         let shares = ((if revocable { SHARES_REVOCABLE } else { SHARES } * cpus) as u64).max(SHARES_MIN);
-        let limits = subject.record.limits.or(Limits { cpus: self.limits.then_some(cpus), mem_bytes: None });
+        let cap = subject.record.placement.caps_cpu.then_some(cpus);
+        let limits = subject.record.limits.or(Limits { cpus: cap, mem_bytes: None });
         let quota = limits.finite().cpus.map(|cpus| ((PERIOD as f64 * cpus) as u64).max(QUOTA_MIN));
         match self.cpu.version() {
             Version::V1 => {
@@ -128,7 +127,7 @@ impl Isolator for Cpu {
             statistics.processes = Some(subtree.iter().flat_map(Cgroup::processes).flatten().count() as u32);
             statistics.threads = Some(subtree.iter().flat_map(Cgroup::threads).sum::<usize>() as u32);
         }
-        if self.limits || subject.record.limits.cpus.is_some() {
+        if subject.record.placement.caps_cpu || subject.record.limits.cpus.is_some() {
             let count = |name| value(name).map(|value| u32::try_from(value).unwrap_or(u32::MAX));
             statistics.cpus_nr_periods = count("nr_periods");
             statistics.cpus_nr_throttled = count("nr_throttled");

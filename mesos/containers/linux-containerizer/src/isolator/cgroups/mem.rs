@@ -1,5 +1,6 @@
 //! `cgroups/mem`: limits and measures a container's memory, and terminates it when it runs out.
 
+use std::path::PathBuf;
 use std::sync::Mutex;
 use std::time::Duration;
 
@@ -37,7 +38,6 @@ const LEVELS: [&str; 3] = ["low", "medium", "critical"];
 
 struct Memory {
     memory: Controller,
-    swap: bool,
     pressure: ContainerMap<Pressure>,
 }
 
@@ -62,18 +62,27 @@ impl Pressure {
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let memory = Controller::new(options, "memory", Some("memory"))?.nesting();
-    let root = Cgroup::new(&memory.hierarchy, &memory.root);
-    let file =
-        if memory.version() == Version::V1 { "memory.memsw.limit_in_bytes" } else { "memory.swap.max" };
-    if options.cgroups_limit_swap && !root.has(file) {
+    let file = swap_file(&memory);
+    if options.cgroups_limit_swap && !file.exists() {
         return Err(format!(
             "cannot limit swap because {} does not exist: boot the kernel with swapaccount=1, or start \
              the agent without --cgroups_limit_swap",
-            root.path().join(file).display()
+            file.display()
         )
         .into());
     }
-    Ok(Box::new(Memory { memory, swap: options.cgroups_limit_swap, pressure: ContainerMap::default() }))
+    Ok(Box::new(Memory { memory, pressure: ContainerMap::default() }))
+}
+
+pub(crate) fn can_limit_swap(options: &IsolationOptions) -> bool {
+    Controller::new(options, "memory", Some("memory")).is_ok_and(|memory| swap_file(&memory).exists())
+}
+
+/// Returns a control file that exists only if the kernel accounts for swap.
+fn swap_file(memory: &Controller) -> PathBuf {
+    let name =
+        if memory.version() == Version::V1 { "memory.memsw.limit_in_bytes" } else { "memory.swap.max" };
+    Cgroup::new(&memory.hierarchy, &memory.root).path().join(name)
 }
 
 /// Sets the memory limits. The hard limit is never lowered, because that could kill a container that
@@ -219,7 +228,7 @@ impl Isolator for Memory {
     }
 
     fn limitation(&self, subject: &Subject) -> Option<Termination> {
-        let mut cgroups = vec![self.memory.cgroup(subject), self.memory.cgroup_of(subject.id.root().names())];
+        let mut cgroups = vec![self.memory.cgroup(subject), self.memory.outermost(subject)];
         cgroups.dedup();
         cgroups.iter().find(|cgroup| is_out_of_memory(cgroup)).map(limitation)
     }
@@ -228,7 +237,7 @@ impl Isolator for Memory {
         let Some(request) = subject.record.resources.limits().mem_bytes else { return Ok(()) };
         let request = request.max(MEMORY_MIN);
         let limit = subject.record.limits.mem_bytes.map_or(request, |limit| limit.max(request));
-        Ok(set_limits(&self.memory.cgroup(subject), request, limit, self.swap)?)
+        Ok(set_limits(&self.memory.cgroup(subject), request, limit, subject.record.placement.limits_swap)?)
     }
 
     fn usage(
@@ -252,7 +261,7 @@ impl Isolator for Memory {
         };
         statistics.mem_total_bytes = Some(cgroup.read_number(total)?);
         statistics.mem_soft_limit_bytes = cgroup.read_number(soft).ok();
-        if self.swap {
+        if subject.record.placement.limits_swap {
             let swapped = cgroup.read_number(with_swap)?;
             let apart = if cgroup.version() == Version::V2 { statistics.mem_total_bytes } else { None };
             statistics.mem_total_memsw_bytes = Some(swapped.saturating_add(apart.unwrap_or(0)));

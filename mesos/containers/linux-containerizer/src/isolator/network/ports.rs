@@ -108,7 +108,8 @@ impl Isolator for Ports {
 
     fn watch(&self, subject: &Subject) -> Option<LimitWatch> {
         let (allowed, id, interval) = (Arc::clone(&self.allowed), subject.id.clone(), self.interval);
-        let (cgroup, watched) = (self.launcher.cgroup(&subject.id), self.watched.clone());
+        let cgroup = subject.record.placement.cgroup(self.launcher.hierarchy(), subject.id.names());
+        let watched = self.watched.clone();
         allowed.get(&id)?;
         Some(Box::pin(async move {
             loop {
