@@ -290,7 +290,7 @@ stout::flags! {
             #[flag(check(at_least(Duration::from_millis(100))))]
             docker_timeout: Duration = Duration::from_secs(60),
 
-            /// Timeout for the Docker engine to pull an image.
+            /// Time after which a pull of the Docker engine that makes no progress is aborted.
             docker_pull_timeout: Duration = Duration::from_secs(30 * 60),
 
             /// Time to wait for a Docker container to stop when it is destroyed, before killing it.

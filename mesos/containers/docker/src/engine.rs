@@ -19,6 +19,9 @@ use serde_json::{Value, json};
 use self::transport::{Request, read};
 use self::version::ApiVersion;
 
+/// A longer progress message of a pull is malformed.
+const PROGRESS_BYTES_MAX: usize = 1 << 20;
+
 /// Upper limit on the timeout of nonessential calls.
 const NONESSENTIAL_TIMEOUT_MAX: Duration = Duration::from_secs(5);
 
@@ -184,19 +187,23 @@ impl Engine {
         let request = Request::new(Method::POST, "/images/create")
             .query("fromImage", image)
             .header(HeaderName::from_static("x-registry-auth"), URL_SAFE.encode(credentials.to_string()));
-        // The engine responds with 200 as soon as the pull starts, and reports later failures in the progress
-        // messages.
-        let check = |body: &[u8]| {
-            for message in serde_json::Deserializer::from_slice(body).into_iter::<Value>() {
-                let message = message.map_err(Cause::transport)?;
-                if let Some(error) = message["errorDetail"]["message"].as_str().or(message["error"].as_str())
-                {
-                    return Err(Cause::transport(error));
+        let operation = "pull the image";
+        let mut response = within(timeout, operation, self.send(request)).await?;
+        // The engine responds with 200 as soon as the pull starts. It then sends a line for each step, and for a failure.
+        let mut line = Vec::new();
+        loop {
+            let next = async { response.chunk().await.map_err(transport::failure) };
+            let Some(chunk) = within(timeout, operation, next).await? else {
+                return check_progress(&line).map_err(|cause| EngineError { operation, cause });
+            };
+            for part in chunk.split_inclusive(|byte| *byte == b'\n') {
+                line.extend_from_slice(part);
+                if line.ends_with(b"\n") || line.len() > PROGRESS_BYTES_MAX {
+                    check_progress(&std::mem::take(&mut line))
+                        .map_err(|cause| EngineError { operation, cause })?;
                 }
             }
-            Ok(())
-        };
-        self.call("pull the image", timeout, request, check).await
+        }
     }
 
     pub(crate) async fn create(&self, name: &str, body: Value) -> EngineResult<()> {
@@ -313,6 +320,17 @@ impl Engine {
 
 fn container(method: Method, name: &str, action: &str) -> Request {
     Request::new(method, format!("/containers/{name}{action}"))
+}
+
+/// Fails with the error that a progress message of a pull reports.
+fn check_progress(line: &[u8]) -> Result<(), Cause> {
+    for message in serde_json::Deserializer::from_slice(line).into_iter::<Value>() {
+        let message = message.map_err(Cause::transport)?;
+        if let Some(error) = message["errorDetail"]["message"].as_str().or(message["error"].as_str()) {
+            return Err(Cause::transport(error));
+        }
+    }
+    Ok(())
 }
 
 fn object(body: &[u8]) -> Result<Value, Cause> {

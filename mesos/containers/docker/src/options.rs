@@ -18,7 +18,7 @@ pub struct Options {
     pub socket: PathBuf,
     /// `--docker_timeout`: timeout for engine requests.
     pub timeout: Duration,
-    /// `--docker_pull_timeout`: timeout for pulling an image.
+    /// `--docker_pull_timeout`: how long a pull may make no progress.
     pub pull_timeout: Duration,
     /// `--docker_stop_timeout`: grace period before a container that is being destroyed is killed.
     pub stop_timeout: Duration,

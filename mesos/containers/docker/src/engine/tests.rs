@@ -172,6 +172,23 @@ async fn all_zero_statistics_are_an_error() {
 }
 
 #[tokio::test]
+async fn pull_may_take_longer_than_its_timeout_while_it_progresses() {
+    let timeout = Duration::from_secs(3600);
+    let (engine, _directory) =
+        serve("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n", move |mut stream| async move {
+            for _ in 0..5 {
+                stream.write_all(b"{\"status\":\"Downloading\"}\r\n").await.unwrap();
+                // The client reads the message while the clock runs.
+                tokio::time::sleep(Duration::from_millis(10)).await;
+                tokio::time::pause();
+                tokio::time::advance(timeout / 4).await;
+                tokio::time::resume();
+            }
+        });
+    engine.pull("i", None, timeout).await.unwrap();
+}
+
+#[tokio::test]
 async fn pull_can_fail_after_it_has_started() {
     let (engine, _directory) =
         responding(200, "{\"status\":\"Pulling\"}\r\n{\"errorDetail\":{\"message\":\"no space\"}}\r\n");
