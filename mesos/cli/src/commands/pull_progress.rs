@@ -15,20 +15,20 @@ const INTERVAL: Duration = Duration::from_secs(1);
 const QUERY_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A task that has not started yet.
-pub(super) struct Task<'a> {
-    pub(super) framework_id: &'a str,
-    pub(super) task_id: &'a str,
+pub(super) struct Task {
+    pub(super) agent_id: String,
+    pub(super) framework_id: String,
+    pub(super) task_id: String,
 }
 
 /// Describes the download of a task, or else the pulls of its agent, if there are any and the user may see them.
-pub(super) async fn describe(master: &Api, agent_id: &str, task: Option<&Task<'_>>) -> Option<String> {
+pub(super) async fn describe(master: &Api, task: &Task) -> Option<String> {
     let query = async {
         let listed = agents(master).await.ok()?;
         let agent =
-            listed.iter().find(|it| it.agent_info.id.as_ref().is_some_and(|id| id.value == agent_id))?;
+            listed.iter().find(|it| it.agent_info.id.as_ref().is_some_and(|id| id.value == task.agent_id))?;
         let (api, hostname) = (master.agent(agent).ok()?, &agent.agent_info.hostname);
-        if let Some(task) = task
-            && let Some(response) = get(&api, &download_path(task)).await
+        if let Some(response) = get(&api, &download_path(task)).await
             && let Some(text) = from_download(hostname, &response["download"])
         {
             return Some(text);
@@ -42,8 +42,8 @@ async fn get(agent: &Api, path: &str) -> Option<Value> {
     serde_json::from_slice(&agent.endpoint(Method::GET, path).await.ok()?).ok()
 }
 
-fn download_path(task: &Task<'_>) -> String {
-    let pairs = [("framework_id", task.framework_id), ("task_id", task.task_id)];
+fn download_path(task: &Task) -> String {
+    let pairs = [("framework_id", &task.framework_id), ("task_id", &task.task_id)];
     format!("/task-download?{}", Serializer::new(String::new()).extend_pairs(pairs).finish())
 }
 
@@ -57,12 +57,12 @@ fn from_download(hostname: &str, download: &Value) -> Option<String> {
     Some(plain(&format!("agent {hostname} is downloading {uri}: {progress}")))
 }
 
-/// Resolves with the next description. It never does without an agent.
-pub(super) async fn next(master: &Api, agent_id: Option<&str>) -> String {
-    let Some(agent_id) = agent_id else { return std::future::pending().await };
+/// Resolves with the next description. It never does without a task.
+pub(super) async fn next(master: &Api, task: Option<&Task>) -> String {
+    let Some(task) = task else { return std::future::pending().await };
     loop {
         sleep(INTERVAL).await;
-        if let Some(text) = describe(master, agent_id, None).await {
+        if let Some(text) = describe(master, task).await {
             return text;
         }
     }

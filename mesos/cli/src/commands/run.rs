@@ -253,8 +253,7 @@ impl Follower {
         let mut volume_waits = std::pin::pin!(stream::iter(volumes).flat_map(Volumes::waits));
         let subscribed_by = tokio::time::Instant::now() + self.timeout;
         loop {
-            let may_pull = self.has_image && self.output.is_none() && !self.progress.is_quiet();
-            let pulling = self.agent.as_ref().filter(|_| may_pull).map(|agent| agent.value.clone());
+            let starting = self.downloading_task();
             tokio::select! {
                 () = interrupts.next() => {
                     if self.end.is_some() || self.agent.is_none() {
@@ -286,7 +285,7 @@ impl Follower {
                     self.waits.volume_in_use();
                     self.progress.waiting(text);
                 }
-                text = pull_progress::next(&self.api, pulling.as_deref()) => self.progress.info_once(text),
+                text = pull_progress::next(&self.api, starting.as_ref()) => self.progress.info_once(text),
                 item = events.recv() => match item {
                     Some(item) => if let Some(code) = self.handle_event(item)? {
                         return Ok(code);
@@ -295,6 +294,19 @@ impl Follower {
                 },
             }
         }
+    }
+
+    /// Returns the task while it may be waiting for a download whose progress is wanted.
+    fn downloading_task(&self) -> Option<pull_progress::Task> {
+        let has_downloads = self.has_image || !self.uris.is_empty();
+        if !has_downloads || self.output.is_some() || self.progress.is_quiet() {
+            return None;
+        }
+        Some(pull_progress::Task {
+            agent_id: self.agent.clone()?.value,
+            framework_id: self.framework.clone()?.value,
+            task_id: self.task_id.value.clone(),
+        })
     }
 
     /// Handles a scheduler event. Returns the exit status once the task has terminated.

@@ -104,9 +104,13 @@ pub(super) async fn download_progress(server: &Server, status: &Status) -> Optio
     let is_starting =
         |row: &&InstanceStatus| matches!(row.state, InstanceState::Staging | InstanceState::Starting);
     let row = status.instances.iter().filter(is_starting).find(|row| row.agent_id.is_some())?;
-    let task = Task { framework_id: status.framework_id.as_ref()?, task_id: row.task_id.as_ref()? };
+    let task = Task {
+        agent_id: row.agent_id.clone()?,
+        framework_id: status.framework_id.clone()?,
+        task_id: row.task_id.clone()?,
+    };
     let master = tokio::time::timeout(MASTER_TIMEOUT, Api::master(&server.master)).await.ok()?.ok()?;
-    pull_progress::describe(&master, row.agent_id.as_ref()?, Some(&task)).await
+    pull_progress::describe(&master, &task).await
 }
 
 pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
