@@ -142,10 +142,10 @@ fn operator_commands_work_with_the_generated_configuration() {
     until("the storage provider", || {
         secure.run("volumes create data --size 16MB", &[]).code.filter(|code| *code == 0)
     });
-    assert_eq!(
-        secure.succeed("run --volume data:data", &["touch data/file && stat -Lc %U:%A data | cut -c-7,15-"]),
-        "nobody:---\n"
-    );
+    let volume = secure.succeed("run --volume data:data", &["touch data/file && readlink data"]);
+    let mut ancestors = std::path::Path::new(volume.trim()).ancestors().skip(1);
+    let providers = ancestors.find(|path| path.ends_with("csi")).unwrap().metadata().unwrap();
+    assert_eq!(std::os::unix::fs::MetadataExt::mode(&providers) & 0o077, 0);
     for command in [
         "execute --name=hello --command=true",
         "cat hello stdout",
