@@ -140,12 +140,7 @@ fn observe(host: &Host, user: User, count: usize, start: impl Fn(), stop: impl F
 }
 
 fn ours(host: &Host, mesos: &Path, user: User, count: usize) -> [f64; 4] {
-    let isolation = match user {
-        User::Root => ["--launcher=linux", "--isolation=cgroups/cpu,cgroups/mem"],
-        User::Nobody => ["--launcher=posix", "--isolation=posix/cpu,posix/mem"],
-    };
-    let flags = [isolation[0], isolation[1], "--resources=cpus:1000;mem:1000000"];
-    let cluster = Cluster::start(host, mesos, user, &flags);
+    let cluster = Cluster::start(host, mesos, user, &["--resources=cpus:1000;mem:1000000"]);
     let file = cluster.directory.join("web.toml");
     std::fs::write(&file, format!("name = 'web'\ncount = {count}\nargs = {TASK:?}"))
         .expect("failed to write the job");

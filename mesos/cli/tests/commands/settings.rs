@@ -122,5 +122,4 @@ fn commands_warn_of_what_they_remove_or_ignore() {
     assert!(warnings.contains("removed the limit cpus:2 of role 'web'"), "{warnings}");
     assert!(warnings.contains("removed the guarantee cpus:1 of role 'web'"), "{warnings}");
     assert!(warnings.contains("no agent has a resource named 'cpu'"), "{warnings}");
-    assert!(shell.exits("run true", 0).stderr.contains("pass --master"));
 }

@@ -51,7 +51,8 @@ impl Node {
 
     fn agent(sandbox: &Sandbox, master: &str) -> Self {
         let runtime = sandbox.scratch.join("runtime");
-        let flags = "--launcher=posix --registration_backoff_factor=10ms --resources=cpus:1;mem:64;disk:64";
+        let flags = "--launcher=posix --isolation=posix --registration_backoff_factor=10ms \
+                     --resources=cpus:1;mem:64;disk:64";
         Self::start(sandbox, &loopback(), &format!("agent --master={master} --runtime_dir={runtime} {flags}"))
     }
 

@@ -42,10 +42,7 @@ fn plan_rejects_invalid_and_oversized_jobs() {
     for (line, error) in [
         ("resources.cpus = 1000", "capacity for 0 of 1 instances: not enough cpus on 1 agent"),
         ("role = 'small'\ncount = 3", "capacity for 2 of 3 instances: the quota of role 'small'"),
-        (
-            "volumes = [{ path = 'a', host_path = '/tmp' }]",
-            "no support for mounts (--isolation=filesystem/linux) on 1 agent",
-        ),
+        ("network = 'bridge'", "no support for private networks (--bridge_network) on 1 agent"),
         ("cont = 1", "web.toml: line 5: cont: unknown key; did you mean 'count'?"),
     ] {
         write(&shell, "web", &[SERVICE, line]);

@@ -11,7 +11,7 @@ use mesos_cluster::{
     Subscribe,
 };
 use mesos_storage::provider;
-use mesos_workload::{self as agent, Registration, Workload};
+use mesos_workload::{self as agent, RegistrationMessage, Workload};
 use rand::RngExt;
 use rand::rngs::StdRng;
 
@@ -92,10 +92,10 @@ fn is_request(event: &Event) -> bool {
 pub(crate) fn registration(agent: &Workload, connection: ConnectionId, ip: &str) -> master::Input {
     let peer = AgentPeer { connection, pid: format!("slave(1)@{ip}:5051"), ip: ip.into() };
     match agent.registration("1.5.0") {
-        Registration::Register(message) => {
+        RegistrationMessage::Register(message) => {
             master::Input::RegisterAgent { peer, principal: None, message, announcement: None }
         }
-        Registration::Reregister(message) => {
+        RegistrationMessage::Reregister(message) => {
             let report = ReportReader::default().read(&mesos_api::protobuf::encode(&*message).into());
             master::Input::ReregisterAgent { peer, principal: None, report: report.map(Box::new) }
         }
