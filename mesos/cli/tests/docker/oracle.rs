@@ -12,7 +12,9 @@ use crate::harness::{Cluster, Shell, interpreter, until};
 type Facts = BTreeSet<String>;
 
 /// The facts that differ from Docker's. `images.md` gives the reason for each.
-const DIFFERENCES: [&str; 8] = [
+const DIFFERENCES: [&str; 9] = [
+    // Only recent releases of Docker hide it.
+    "mount /proc/interrupts",
     "variable MESOS_",
     "mount /mnt/mesos/sandbox",
     "mount /etc/",
