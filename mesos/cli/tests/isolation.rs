@@ -68,7 +68,7 @@ fn task_gets_nothing_of_another_task_or_of_the_agent() {
     assert_eq!(shell.output(&format!("job exec db --server 127.0.0.1:{port} -- cat data/planted")), "rows\n");
 
     let mount = format!(
-        "name = 'spy'\nkind = 'batch'\ncommand = 'true'\nretries = 0
+        "name = 'spy'\nkind = 'batch'\ncommand = 'true'\nrestart.retries = 0
         volumes = [{{ path = 'stolen', host_path = '{work_dir}/volumes/roles' }}]"
     );
     shell.scratch.file("spy.toml", &mount);
@@ -89,7 +89,7 @@ fn memory_is_limited_if_a_task_names_it() {
 fn image_needs_no_flag_and_gets_the_rules_of_docker() {
     let Some(image) = TestImage::new() else { return };
     let images = tempfile::tempdir().unwrap();
-    image.save(&images.path().join("test.tar"), "test:latest");
+    image.save(&images.path().join("test:latest.tar"), "test:latest");
     let Some(cluster) = cluster(&[&format!("--docker_registry={}", images.path().display())]) else { return };
     let script = "umask; busybox grep -E ^'(NoNewPrivs|Seccomp):' /proc/self/status; busybox unshare -U true";
     let done = finish(Shell::of(&cluster).command("run --image test --").args(["sh", "-c", script]));

@@ -286,7 +286,7 @@ fn drain_counts_on_a_task_only_when_its_agent_is_back_and_has_reported() {
 
 #[test]
 fn update_that_no_agent_supports_is_refused() {
-    let cluster = Cluster::separate(1, &[], &[]);
+    let cluster = Cluster::separate(1, &[], &["--image_providers="]);
     let shell = Shell::of(&cluster);
     let port = mesos_testing::free_port();
     let _server = super::serve(&shell, port, "");

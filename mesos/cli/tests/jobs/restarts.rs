@@ -94,7 +94,7 @@ fn restored_server_names_the_agent_that_it_waits_for_until_the_operator_gives_up
 
 #[test]
 fn api_refuses_an_update_that_no_agent_supports() {
-    let cluster = Cluster::separate(1, &[], &[]);
+    let cluster = Cluster::separate(1, &[], &["--isolation=posix"]);
     let shell = Shell::of(&cluster);
     let listed = &shell.json("agents --features")["agents"][0];
     assert_eq!(

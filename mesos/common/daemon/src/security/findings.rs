@@ -171,7 +171,7 @@ const AGENT: &[Check] = &[
     (
         |it| it.isolates(&["namespaces/pid"]) && it.is_on("disallow_sharing_agent_pid_namespace"),
         "processes",
-        "tasks can see each other's processes",
+        "a task can see, or ask to see, the processes of others",
         "use namespaces/pid with --disallow_sharing_agent_pid_namespace",
     ),
     (

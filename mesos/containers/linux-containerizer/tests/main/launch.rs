@@ -152,7 +152,8 @@ fn environment_contains_only_the_configured_variables() {
             .collect();
         let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
         let sandbox = format!("MESOS_SANDBOX={}", f.sandbox(&id).display());
-        assert_eq!(variables, ["BOTH=command", "GIVEN=y", &sandbox, "OWN=x", path]);
+        let home = format!("HOME={}", f.sandbox(&id).display());
+        assert_eq!(variables, ["BOTH=command", "GIVEN=y", &home, &sandbox, "OWN=x", path]);
         f
     });
 }
