@@ -92,7 +92,7 @@ fn image_needs_no_flag_and_gets_the_rules_of_docker() {
     image.save(&images.path().join("test:latest.tar"), "test:latest");
     let Some(cluster) = cluster(&[&format!("--docker_registry={}", images.path().display())]) else { return };
     let script = "umask; busybox grep -E ^'(NoNewPrivs|Seccomp):' /proc/self/status; busybox unshare -U true";
-    let done = finish(Shell::of(&cluster).command("run --image test --").args(["sh", "-c", script]));
+    let done = finish(Shell::of(&cluster).command("run --image test").arg(script));
     assert_eq!(done.stdout, "0022\nNoNewPrivs:\t0\nSeccomp:\t2\n", "{done:?}");
     assert!(done.stderr.contains("Operation not permitted"), "{done:?}");
     assert!(Path::new(&cluster.scratch.join("agent-0/docker")).is_dir());

@@ -35,6 +35,7 @@ struct PrivateSandboxes {
     /// They are hidden like the directories, but belong to their volumes' users.
     mount_disks: Vec<PathBuf>,
     access: Access,
+    allows_setuid: bool,
     /// The directories that are still to be closed.
     open: Mutex<Vec<PathBuf>>,
 }
@@ -70,7 +71,14 @@ pub(crate) fn create(options: &IsolationOptions, all_have_mounts: bool) -> Optio
     directories.iter().for_each(|path| drop(fs::create_dir(path)));
     let mount_disks = options.mount_disks.iter().filter(|it| !work_dir.starts_with(it)).cloned().collect();
     let open = directories.iter().filter(|it| access != Access::Direct && !is_closed(it)).cloned().collect();
-    Some(Box::new(PrivateSandboxes { directories, mount_disks, access, open: Mutex::new(open) }))
+    let allows_setuid = !options.uses("linux/nnp");
+    Some(Box::new(PrivateSandboxes {
+        directories,
+        mount_disks,
+        access,
+        allows_setuid,
+        open: Mutex::new(open),
+    }))
 }
 
 fn is_closed(directory: &Path) -> bool {
@@ -96,11 +104,13 @@ fn change_mode(path: &Path, change: impl Fn(u32) -> u32) {
     }
 }
 
-/// Returns whether a running root container reaches its files through `directory` on the host.
-fn passes_through(container: &ContainerDir, directory: &Path) -> bool {
-    let Ok(Some(spec)) = container.read_json::<Spec>(ContainerDir::LAUNCH_INFO) else { return false };
-    let record = container.read_json::<Record>(ContainerDir::CONFIG).ok().flatten();
-    let is_plugin = spec.user.is_none() && record.is_some_and(|record| record.standalone);
+/// Returns whether a running container reaches its files through `directory` on the host.
+fn passes_through(subject: &Subject, directory: &Path) -> bool {
+    if !own_paths(subject).any(|path| path.starts_with(directory)) {
+        return false;
+    }
+    let Ok(Some(spec)) = subject.directory.read_json::<Spec>(ContainerDir::LAUNCH_INFO) else { return false };
+    let is_plugin = spec.user.is_none() && subject.record.standalone;
     let has_own_root = spec.stand_in || spec.task.is_some() || spec.isolation.rootfs.is_some();
     !is_plugin && !has_own_root && !spec.isolation.mounts.iter().any(|mount| mount.hides(directory))
 }
@@ -110,11 +120,14 @@ impl PrivateSandboxes {
         self.open.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Closes the directories that none of the root containers needs.
-    fn close(&self, containers: &[ContainerDir]) {
+    fn is_needed_by(&self, subject: &Subject, directory: &Path) -> bool {
+        self.access == Access::Mounted && subject.id.is_root() && passes_through(subject, directory)
+    }
+
+    /// Closes the directories that none of these containers needs.
+    fn close(&self, subjects: &[Subject]) {
         self.open().retain(|directory| {
-            let is_needed =
-                self.access == Access::Mounted && containers.iter().any(|it| passes_through(it, directory));
+            let is_needed = subjects.iter().any(|subject| self.is_needed_by(subject, directory));
             if !is_needed {
                 change_mode(directory, |_| CLOSED);
             }
@@ -122,10 +135,10 @@ impl PrivateSandboxes {
         });
     }
 
-    /// Returns whether a directory above keeps others from a container's path. An image waits for that, because
-    /// its programs often change their user.
+    /// Returns whether a directory above keeps others from a container's path. An image whose programs may
+    /// change their user waits for that.
     fn is_covered(&self, path: &Path, record: &Record) -> bool {
-        let is_coming = record.has_image && self.access == Access::Mounted;
+        let is_coming = record.has_image && self.allows_setuid && self.access == Access::Mounted;
         self.directories.iter().any(|it| path.starts_with(it) && (is_coming || is_closed(it)))
     }
 
@@ -156,7 +169,7 @@ fn own_paths(Subject { record, .. }: &Subject) -> impl Iterator<Item = &Path> {
 
 impl Isolator for PrivateSandboxes {
     fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
-        self.close(&Vec::from_iter(subjects.iter().filter(|it| it.id.is_root()).map(|it| it.root.clone())));
+        self.close(subjects);
         Ok(())
     }
 
@@ -182,7 +195,14 @@ impl Isolator for PrivateSandboxes {
         self.update(launch.subject)
     }
 
-    fn update(&self, Subject { record, .. }: &Subject) -> Result<(), BoxError> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
+        let record = &subject.record;
+        // An executor that has started without its own mounts can get its first volume.
+        let with_volumes = self.directories.iter().filter(|_| !record.volumes.is_empty());
+        for directory in with_volumes.filter(|it| is_closed(it) && self.is_needed_by(subject, it)) {
+            change_mode(directory, |_| 0o755);
+            self.open().push(directory.clone());
+        }
         if record.resources.iter().any(|resource| resource.shared.is_some()) {
             return Ok(());
         }
@@ -194,8 +214,11 @@ impl Isolator for PrivateSandboxes {
 
     fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
         if !self.open().is_empty() {
-            let roots = runtime.list()?.into_iter().filter(|id| id.is_root());
-            self.close(&Vec::from_iter(roots.map(|id| runtime.container(&id))));
+            let subject = |id| {
+                let record = runtime.container(&id).read_json(ContainerDir::CONFIG).ok()??;
+                Some(Subject::new(runtime, &id, record))
+            };
+            self.close(&Vec::from_iter(runtime.list()?.into_iter().filter_map(subject)));
         }
         Ok(())
     }
