@@ -156,6 +156,9 @@ impl Follower {
     /// Returns whether everything was read, for a follower that has gone from the beginning to the end of a
     /// container's log.
     pub(crate) async fn completeness(&self) -> anyhow::Result<Completeness> {
+        if self.sandbox.read(&self.name, self.offset).await.is_err_and(|error| error.is::<NotFound>()) {
+            return Ok(Completeness::Missing(0));
+        }
         let rotated = match self.sandbox.read(&Log::count_name(&self.name), 0).await {
             Ok((text, _)) => String::from_utf8_lossy(&text).parse::<u64>().ok(),
             Err(error) if error.is::<NotFound>() => None,
