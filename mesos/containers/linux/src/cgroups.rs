@@ -82,6 +82,18 @@ impl Cgroup {
         }
     }
 
+    /// Like [`create`](Self::create), for a cgroup that must accept children. An earlier process may have left it
+    /// behind, so its existence does not show that.
+    ///
+    /// # Errors
+    ///
+    /// Also fails if the cgroup is read-only.
+    pub fn create_as_parent(&self) -> Result<(), KernelError> {
+        self.create()?;
+        nix::unistd::access(&self.path, nix::unistd::AccessFlags::W_OK)
+            .map_err(KernelError::at("create cgroups in", &self.path))
+    }
+
     /// Copies the parent's cpuset. A new v1 cgroup has no CPUs or memory nodes, and accepts no processes
     /// until it does.
     fn inherit_cpuset(&self) -> Result<(), KernelError> {

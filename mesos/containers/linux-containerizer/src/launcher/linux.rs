@@ -43,7 +43,7 @@ impl LinuxLauncher {
             "neither the cgroups v1 freezer nor cgroups v2 is mounted: mount one, or use --launcher=posix",
         )?;
         let launcher = Self { hierarchy, root: options.cgroups_root.clone() };
-        Cgroup::new(&launcher.hierarchy, &launcher.root).create()?;
+        Cgroup::new(&launcher.hierarchy, &launcher.root).create_as_parent()?;
         Ok(launcher)
     }
 

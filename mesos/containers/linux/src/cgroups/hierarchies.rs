@@ -137,7 +137,7 @@ impl Hierarchy {
     /// Fails if the kernel rejects the change, for example because an ancestor contains other processes.
     pub fn prepare(&self, root: &Path, controller: &str) -> Result<(), KernelError> {
         let cgroup = Cgroup::new(self, root);
-        cgroup.create()?;
+        cgroup.create_as_parent()?;
         if self.version == Version::V1 {
             return Ok(());
         }
