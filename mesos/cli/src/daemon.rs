@@ -250,6 +250,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::from(USAGE));
     }
     let mut interrupts = Interrupts::listen()?;
+    os::use_standard_umask();
     let mut leave = os::leave_events()?;
     let mut evacuate = os::evacuate_events()?;
     let verbosity = logging::init(&flags.logging, "mesos-agent")?;

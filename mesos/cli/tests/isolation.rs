@@ -73,6 +73,11 @@ fn task_gets_nothing_of_another_task_or_of_the_agent() {
     );
     shell.scratch.file("spy.toml", &mount);
     shell.fails(&format!("job apply spy.toml --server 127.0.0.1:{port}"), "holds data of other containers");
+    let above = mount.replace("/volumes/roles", "").replace("'true'", "'ls stolen/volumes stolen/slaves'");
+    shell.scratch.file("spy.toml", &above);
+    shell.output(&format!("job apply spy.toml --server 127.0.0.1:{port}"));
+    let seen = shell.output(&format!("job logs spy --server 127.0.0.1:{port}"));
+    assert_eq!(seen, "stolen/slaves:\n\nstolen/volumes:\n");
 }
 
 #[test]
@@ -109,6 +114,29 @@ fn lowered_agent_says_so_and_still_keeps_other_accounts_out() {
     start_database(&shell, port);
     until("both files", || (found_by(NOBODY, &work_dir) == 2).then_some(()));
     assert_eq!(found_by(4321, &work_dir), 0);
+    let as_worker =
+        "echo text >page; setpriv --reuid 4321 --regid 4321 --clear-groups cat $PWD/page $PWD/stdout";
+    let done = shell.exits(&format!("run --user root '{as_worker}'"), 1);
+    assert!(done.stdout == "text\n" && done.stderr.contains("stdout: Permission denied"), "{done:?}");
+    shell.fails("run 'echo lost; rm stdout'", "part of stdout was rotated or removed");
+}
+
+#[test]
+fn session_joins_a_task_group_after_the_isolation_is_lowered() {
+    let Some(mut cluster) = cluster(&[]) else { return };
+    let port = free_port();
+    let _server = serve(&Shell::of(&cluster), port, "");
+    let file =
+        "name = 'db'\nrole = 'db'\nvolumes = [{ path = 'data', size = 8 }]\nupdate.healthy_for = '100ms'
+        command = 'echo rows >data/table; exec sleep 1000'\ninit = [{ name = 'first', command = 'true' }]";
+    cluster.scratch.file("db.toml", file);
+    Shell::of(&cluster).output(&format!("job apply db.toml --server 127.0.0.1:{port}"));
+    cluster.agent_daemon(0).kill();
+    cluster.configure_agent(0, &["--isolation=posix"]);
+    cluster.restart_agent(0);
+    cluster.until_agents(1);
+    let read = format!("job exec db --server 127.0.0.1:{port} -- cat data/table");
+    assert_eq!(Shell::of(&cluster).output(&read), "rows\n");
 }
 
 #[test]

@@ -90,6 +90,7 @@ pub(crate) async fn local(
     directory: &mut Option<Temporary>,
 ) -> anyhow::Result<ExitCode> {
     images?;
+    crate::os::use_standard_umask();
     let mut interrupts = Interrupts::listen()?;
     let work_dir = match &flags.work_dir {
         Some(work_dir) => {

@@ -17,6 +17,7 @@ use anyhow::Context as _;
 pub(crate) use csi_plugin::csi_plugin;
 pub(crate) use interrupt::Interrupts;
 pub(crate) use mesos_csi_plugin::{Backing, PublishBy};
+pub(crate) use mesos_linux_containerizer::use_standard_umask;
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, fcntl};
 use nix::libc;

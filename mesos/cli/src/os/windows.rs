@@ -121,3 +121,6 @@ pub(crate) fn remove_if_abandoned(path: &Path) {
 pub(crate) async fn csi_plugin(_: CsiPlugin) -> anyhow::Result<()> {
     bail!("the CSI plugin is not supported on Windows")
 }
+
+/// Files inherit the permissions of their directory instead.
+pub(crate) fn use_standard_umask() {}

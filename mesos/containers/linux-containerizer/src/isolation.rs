@@ -15,6 +15,7 @@ pub use defaults::{DefaultIsolation, Unenforced};
 use mesos_api::v1;
 use mesos_containerizer_api::Id;
 use mesos_linux::cgroups::{Cgroup, Hierarchies};
+use mesos_linux::namespaces::Children;
 use mesos_modules::Extension;
 pub use options::{BridgeHost, IsolationOptions, PortRange};
 pub(crate) use placement::Placement;
@@ -44,6 +45,9 @@ const DEVICE_OWNERS: &str = "device ownership";
 /// The isolators that do not apply to a privileged container.
 const RESTRICTIONS: [&str; 4] = ["linux/capabilities", "linux/nnp", "linux/seccomp", "docker/seccomp"];
 
+/// The isolators that lead a check or session into a container, which may have started under other flags.
+const FOR_SESSIONS: [&str; 4] = ["filesystem/linux", "docker/runtime", "namespaces/pid", "docker/seccomp"];
+
 /// An error in the isolation configuration.
 #[derive(Debug, thiserror::Error)]
 #[error("invalid flag --{flag}: {reason}")]
@@ -67,6 +71,8 @@ struct Inner {
     placement: Placement,
     isolators: Vec<(&'static str, Box<dyn Isolator>)>,
     proxy_isolators: Vec<(&'static str, Box<dyn Isolator>)>,
+    /// The [`FOR_SESSIONS`] isolators, whether or not the flags select them.
+    for_sessions: Vec<(&'static str, Box<dyn Isolator>)>,
     device_owners: DeviceOwners,
     views: Views,
 }
@@ -148,6 +154,7 @@ impl Isolation {
             placement,
             isolators,
             proxy_isolators,
+            for_sessions: for_sessions(&options),
             device_owners,
             views: Views::new(),
         })))
@@ -279,8 +286,9 @@ impl Isolation {
             let what = format!("network '{name}': this agent has no CNI networks; set --{flag}");
             return Err(ContainerError::Unsupported { id, what });
         }
-        let mut info = LaunchInfo::default();
-        for &(name, ref isolator) in self.of(launch.subject) {
+        let mut info = LaunchInfo { umask: crate::umask::of_tasks(), ..LaunchInfo::default() };
+        let inherited = self.inherited(launch).map_err(isolator_error(launch.subject, "filesystem/linux"))?;
+        for &(name, ref isolator) in inherited.into_iter().chain(self.of(launch.subject)) {
             if launch.config.privileged && RESTRICTIONS.contains(&name) {
                 continue;
             }
@@ -300,6 +308,18 @@ impl Isolation {
         self.0.views.prepare(launch, &mut info).map_err(isolator_error(launch.subject, "cgroups"))?;
         oci_process::resolve(launch, &mut info).map_err(isolator_error(launch.subject, "docker/runtime"))?;
         Ok(info)
+    }
+
+    /// Returns the isolators that a debug container needs to join its target, beyond those that the flags give it.
+    fn inherited(&self, launch: &Launch<'_>) -> std::io::Result<Vec<&(&'static str, Box<dyn Isolator>)>> {
+        let Some(target) = launch.debug_target()?.filter(|target| target.isolation.has_mounts()) else {
+            return Ok(Vec::new());
+        };
+        let is_needed = |name: &str| {
+            (name != "namespaces/pid" || target.isolation.children != Children::Here)
+                && self.of(launch.subject).all(|(applied, _)| *applied != name)
+        };
+        Ok(self.0.for_sessions.iter().filter(|(name, _)| is_needed(name)).collect())
     }
 
     fn assign_devices(&self, subject: &Subject) -> Result<(), ContainerError> {
@@ -413,6 +433,18 @@ impl Isolation {
         problems.extend(self.foreign_cgroups(subject).into_iter().filter_map(destroy));
         problems
     }
+}
+
+/// Creates the [`FOR_SESSIONS`] isolators. An agent that cannot has started no container that needs them.
+fn for_sessions(options: &IsolationOptions) -> Vec<(&'static str, Box<dyn Isolator>)> {
+    let isolation = format!("{},filesystem/linux", options.isolation);
+    let options = IsolationOptions { isolation, ..options.clone() };
+    let rows = ISOLATORS.iter().filter(|row| FOR_SESSIONS.contains(&row.name));
+    rows.filter_map(|row| match row.creation {
+        Creation::Isolator(create) => Some((row.name, create(&options).ok()?)),
+        _ => None,
+    })
+    .collect()
 }
 
 fn is_limiting(isolator: &str) -> bool {

@@ -55,6 +55,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) rootfs: Option<PathBuf>,
     /// The sandbox path inside the container, if it differs from the host path.
     pub(crate) sandbox: Option<PathBuf>,
+    /// The umask, unless the container has an image.
+    #[serde(default)]
+    pub(crate) umask: Option<u32>,
     /// Environment variables, which the command's own override.
     pub(crate) environment: BTreeMap<String, String>,
     /// Resource limits as name, soft limit and hard limit.

@@ -38,10 +38,10 @@ pub(super) fn join_cgroups(info: &LaunchInfo) -> Result<(), KernelError> {
 /// Enters the container's namespaces and sets up its mounts and root filesystem.
 pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
     // Any user must be able to pass the mount points, and an image expects the umask that it has in Docker.
-    let inherited = umask(Mode::from_bits_truncate(0o022));
+    let inherited = umask(crate::umask::STANDARD);
     enter_namespaces(info)?;
     if info.sandbox.is_none() {
-        umask(inherited);
+        umask(info.umask.map_or(inherited, Mode::from_bits_truncate));
     }
     Ok(())
 }

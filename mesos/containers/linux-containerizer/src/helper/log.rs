@@ -81,7 +81,9 @@ fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
         | OFlag::O_NOFOLLOW
         | OFlag::O_NONBLOCK
         | OFlag::O_CLOEXEC;
-    let mode = Mode::S_IRUSR | Mode::S_IWUSR | Mode::S_IRGRP | Mode::S_IROTH;
+    // Who may not list a sandbox could still guess these names.
+    let for_others = Mode::from_bits_truncate(nix::sys::stat::fstat(directory)?.st_mode) & Mode::S_IROTH;
+    let mode = Mode::S_IRUSR | Mode::S_IWUSR | Mode::S_IRGRP | for_others;
     let file = File::from(openat(directory, name, flags, mode)?);
     check(&file, name, owner)?;
     sandbox::set_owner(&file, owner)?;

@@ -16,7 +16,7 @@ use mesos_linux::trial::Trial;
 
 use super::{BoxError, Isolator, Launch, Subject};
 use crate::helper::Spec;
-use crate::launch_info::{LaunchInfo, Mount};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::volumes::resolve_links;
 use crate::{IsolationOptions, rootless, sandbox};
@@ -29,6 +29,9 @@ const CLOSED: u32 = 0o1700;
 
 /// The permissions of accounts that are neither the owner nor in its group.
 const OTHERS: u32 = 0o007;
+
+/// The one of them that lets an account reach a file whose name it knows.
+const OTHERS_PASS: u32 = 0o001;
 
 struct PrivateSandboxes {
     directories: Vec<PathBuf>,
@@ -135,11 +138,34 @@ impl PrivateSandboxes {
         });
     }
 
-    /// Returns whether a directory above keeps others from a container's path. An image whose programs may
-    /// change their user waits for that.
-    fn is_covered(&self, path: &Path, record: &Record) -> bool {
-        let is_coming = record.has_image && self.allows_setuid && self.access == Access::Mounted;
-        self.directories.iter().any(|it| path.starts_with(it) && (is_coming || is_closed(it)))
+    /// Returns whether a container's programs may change their user, who then counts among the others.
+    fn may_change_user(&self, record: &Record) -> bool {
+        self.allows_setuid && (record.has_image || record.user.as_deref().is_none_or(|user| user == "root"))
+    }
+
+    /// Closes a container's sandbox or volume by its own mode.
+    fn close_own(&self, path: &Path, record: &Record) {
+        let withheld = if self.may_change_user(record) { OTHERS & !OTHERS_PASS } else { OTHERS };
+        change_mode(path, |mode| mode & !withheld);
+    }
+
+    /// Returns the directory that holds a path.
+    fn directory_of(&self, path: &Path) -> Option<&PathBuf> {
+        self.directories.iter().find(|it| path.starts_with(it))
+    }
+
+    /// Returns the mounts that hide the data of containers in a host path that is above it.
+    fn hide_below(&self, mount: &Mount) -> Vec<Mount> {
+        let Mount::Bind { from, to, .. } = mount else { return Vec::new() };
+        let Ok(source) = from.root.join(&from.path).canonicalize() else { return Vec::new() };
+        let hidden = self.directories.iter().chain(&self.mount_disks).filter_map(|it| it.canonicalize().ok());
+        let below = hidden.filter_map(|it| Some(it.strip_prefix(&source).ok()?.to_owned()));
+        let empty = |path| Mount::Virtual {
+            kind: "tmpfs".into(),
+            to: RootedPath::new(&to.root, to.path.join(path)),
+            options: "ro".into(),
+        };
+        below.filter(|path| !path.is_empty()).map(empty).collect()
     }
 
     /// Refuses a host path that leads into the data of another container.
@@ -179,18 +205,22 @@ impl Isolator for PrivateSandboxes {
             return Ok(());
         }
         self.check_host_paths(launch)?;
+        if launch.config.container.as_ref().is_some_and(|container| !container.volumes.is_empty()) {
+            let hiding = Vec::from_iter(info.mounts.iter().flat_map(|mount| self.hide_below(mount)));
+            info.mounts.extend(hiding);
+        }
         let record = &launch.subject.record;
         if self.access == Access::Mounted && info.has_mounts() && info.rootfs.is_none() {
             let own: Vec<&Path> = own_paths(launch.subject).collect();
             let hidden = self.directories.iter().chain(&self.mount_disks).filter(|it| it.is_dir());
             info.mounts.extend(hidden.map(|directory| Mount::hiding(directory, &own)));
         }
-        if !record.debug && !self.is_covered(&record.directory, record) {
-            change_mode(&record.directory, |mode| mode & !OTHERS);
+        if !record.debug && !self.directory_of(&record.directory).is_some_and(|it| is_closed(it)) {
+            self.close_own(&record.directory, record);
         }
         // Its sandbox is in that of its parent.
         if let Some(parent) = launch.parent.filter(|parent| parent.record.user != record.user) {
-            change_mode(&parent.record.directory, |mode| mode | 0o001);
+            change_mode(&parent.record.directory, |mode| mode | OTHERS_PASS);
         }
         self.update(launch.subject)
     }
@@ -206,9 +236,12 @@ impl Isolator for PrivateSandboxes {
         if record.resources.iter().any(|resource| resource.shared.is_some()) {
             return Ok(());
         }
-        let open = record.volumes.iter().filter(|volume| !self.is_covered(&volume.directory, record));
+        // A volume keeps its mode for good, so it waits for a directory that is about to be closed.
+        let waits = self.access == Access::Mounted && self.may_change_user(record);
+        let is_covered = |path| self.directory_of(path).is_some_and(|it| waits || is_closed(it));
+        let open = record.volumes.iter().filter(|volume| !is_covered(&volume.directory));
         let roots = open.filter_map(|volume| resolve_links(&volume.directory).ok()?);
-        roots.filter(|(_, it)| it.is_dir()).for_each(|(path, _)| change_mode(&path, |mode| mode & !OTHERS));
+        roots.filter(|(_, it)| it.is_dir()).for_each(|(path, _)| self.close_own(&path, record));
         Ok(())
     }
 
