@@ -75,6 +75,8 @@ pub(crate) enum Completeness {
     Complete,
     /// At least this many bytes are missing; 0 if the amount is unknown.
     Missing(u64),
+    /// The file was removed, or its task never started.
+    Absent,
     /// A whole file may have been rotated away between two polls, and the agent keeps no count.
     Unknown,
 }
@@ -157,7 +159,7 @@ impl Follower {
     /// container's log.
     pub(crate) async fn completeness(&self) -> anyhow::Result<Completeness> {
         if self.sandbox.read(&self.name, self.offset).await.is_err_and(|error| error.is::<NotFound>()) {
-            return Ok(Completeness::Missing(0));
+            return Ok(Completeness::Absent);
         }
         let rotated = match self.sandbox.read(&Log::count_name(&self.name), 0).await {
             Ok((text, _)) => String::from_utf8_lossy(&text).parse::<u64>().ok(),

@@ -198,7 +198,8 @@ async fn follow(
         forced: false,
     };
     let mut status = follower.follow(&running, events, volumes.as_ref(), interrupts).await;
-    match follower.drain(interrupts).await {
+    let has_failed = !status.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS);
+    match follower.drain(has_failed, interrupts).await {
         Some(code) if status.is_ok() => status = Ok(code),
         _ => {}
     }
@@ -427,10 +428,10 @@ impl Follower {
 
     /// Waits for the remaining output of a terminated task. Returns an exit status if not all of it was
     /// copied.
-    async fn drain(&mut self, interrupts: &mut Interrupts) -> Option<ExitCode> {
+    async fn drain(&mut self, has_failed: bool, interrupts: &mut Interrupts) -> Option<ExitCode> {
         let output = self.output.take()?;
         tokio::select! {
-            drained = output.drain(self.over.as_deref().unwrap_or_default()) => {
+            drained = output.drain(self.over.as_deref().unwrap_or_default(), has_failed) => {
                 let error = drained.err()?;
                 if !error.is::<Closed>() && !error.is::<AlreadyReported>() {
                     note(&format!("failed to copy all of the task's output: {error:#}"));

@@ -228,7 +228,7 @@ async fn removed_file_is_incomplete() {
     let mut fixture = Fixture::new(&[("stdout", "one ")]).await;
     assert_eq!(fixture.data().await, "one ");
     fs::remove_file(fixture.path("stdout")).unwrap();
-    assert_eq!(fixture.completeness().await, Completeness::Missing(0));
+    assert_eq!(fixture.completeness().await, Completeness::Absent);
 }
 
 #[tokio::test]

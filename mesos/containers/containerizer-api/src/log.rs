@@ -77,12 +77,12 @@ impl Log {
         format!("{}.{age}", self.name)
     }
 
-    /// Adds the size of the current file to the [count](Self::count_name).
-    fn count(&self) -> io::Result<()> {
+    /// Adds bytes that have left the current file to the [count](Self::count_name).
+    fn count(&self, bytes: u64) -> io::Result<()> {
         let name = Self::count_name(self.name);
         let mut file = self.directory.append(&name)?;
         let text = io::read_to_string(self.directory.read(&name)?.take(COUNT_BYTES_MAX))?;
-        let count = text.parse::<u64>().unwrap_or_default().saturating_add(self.size);
+        let count = text.parse::<u64>().unwrap_or_default().saturating_add(bytes);
         file.set_len(0)?;
         file.rewind()?;
         file.write_all(count.to_string().as_bytes())
@@ -91,7 +91,7 @@ impl Log {
     fn rotate(&mut self) -> io::Result<()> {
         self.finish_compression();
         // The output matters more than its count.
-        let _ = self.count();
+        let _ = self.count(self.size);
         if self.rotation.kept == 0 || !self.shift() {
             self.file.set_len(0)?;
             self.file.rewind()?;
@@ -133,8 +133,21 @@ impl Log {
         self.compression = compression.ok();
     }
 
+    /// Ends the log. Bytes that the task has taken out of the file, by truncating or replacing it, count as rotated.
+    pub fn finish(&mut self) {
+        self.finish_compression();
+        let present = || self.directory.read(self.name)?.metadata().map(|file| file.len());
+        if self.size > 0
+            && let Ok(present) = present()
+            && present < self.size
+        {
+            // Nothing is left to tell of a failure.
+            let _ = self.count(self.size - present);
+        }
+    }
+
     /// Waits for any compression in progress to finish.
-    pub fn finish_compression(&mut self) {
+    fn finish_compression(&mut self) {
         if let Some(compression) = self.compression.take() {
             let _ = compression.join();
         }

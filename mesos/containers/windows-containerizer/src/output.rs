@@ -52,7 +52,7 @@ fn copy(mut reader: impl Read, mut log: Log, forward: impl Fn(&[u8])) {
         }
         forward(&buffer[..length]);
     }
-    log.finish_compression();
+    log.finish();
 }
 
 struct Directory(PathBuf);

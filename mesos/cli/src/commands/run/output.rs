@@ -78,12 +78,13 @@ impl Output {
         }
     }
 
-    /// Copies the remaining output of a terminated task. `message` is that of its terminal status update.
+    /// Copies the remaining output of a terminated task. `message` is that of its terminal status update. A task that
+    /// has failed needs no files, because it may never have started.
     ///
     /// # Errors
     ///
     /// Fails unless all output was copied, with [`AlreadyReported`] if [`Self::broken`] has returned the cause.
-    pub(super) async fn drain(mut self, message: &str) -> anyhow::Result<()> {
+    pub(super) async fn drain(mut self, message: &str, has_failed: bool) -> anyhow::Result<()> {
         let Some(copying) = &mut self.copying else { bail!(AlreadyReported) };
         let exited = async {
             match (&mut self.sandbox).await {
@@ -96,8 +97,9 @@ impl Output {
         self.over.send_replace(true);
         let Copied { filter, stdout, stderr } = copying.await??;
         write(Stream::Err, filter.finish(message)).await?;
-        require_complete("stdout", &stdout)?;
-        require_complete("stderr", &stderr)
+        let streams = [("stdout", stdout), ("stderr", stderr)].into_iter();
+        let mut expected = streams.filter(|(_, found)| !(has_failed && *found == Completeness::Absent));
+        expected.try_for_each(|(name, found)| require_complete(name, &found))
     }
 }
 
@@ -129,7 +131,7 @@ async fn copy(
 fn require_complete(name: &str, completeness: &Completeness) -> anyhow::Result<()> {
     let problem = match completeness {
         Completeness::Complete => return Ok(()),
-        Completeness::Missing(0) => format!("part of {name} was rotated or removed"),
+        Completeness::Missing(0) | Completeness::Absent => format!("part of {name} was rotated or removed"),
         Completeness::Missing(bytes) => format!("at least {bytes} bytes of {name} were rotated away"),
         Completeness::Unknown => format!("part of {name} may have been rotated away"),
     };

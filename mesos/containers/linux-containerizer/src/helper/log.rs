@@ -115,7 +115,7 @@ mod tests {
             for number in 0..9 {
                 log.append(format!("{number:04}").as_bytes()).unwrap();
             }
-            log.finish_compression();
+            log.finish();
             let entries = fs::read_dir(directory.path()).unwrap();
             let mut found: Vec<_> = entries.map(|entry| entry.unwrap().file_name()).collect();
             found.sort();
@@ -140,7 +140,7 @@ mod tests {
         let mut log = open(directory.path(), "stdout", rotation, None).unwrap();
         File::options().write(true).open(directory.path().join("stdout")).unwrap().set_len(1 << 20).unwrap();
         log.append(b"12345").unwrap();
-        log.finish_compression();
+        log.finish();
         assert_eq!(
             ["stdout.1", "stdout.1.gz"].map(|name| directory.path().join(name).exists()),
             [true, false]

@@ -155,7 +155,7 @@ impl Output {
             readers.finish(IDLE_TIMEOUT);
         }
         for sink in [self.stdout, self.stderr] {
-            sink.log().finish_compression();
+            sink.log().finish();
             if let Some(forwarder) = sink.forwarder().take() {
                 forwarder.finish(IDLE_TIMEOUT);
             }
