@@ -250,10 +250,10 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::from(USAGE));
     }
     let mut interrupts = Interrupts::listen()?;
-    os::use_standard_umask();
     let mut leave = os::leave_events()?;
     let mut evacuate = os::evacuate_events()?;
     let verbosity = logging::init(&flags.logging, "mesos-agent")?;
+    os::use_standard_umask();
     let is_json = flags.logging.is_json();
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;

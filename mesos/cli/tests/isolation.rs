@@ -119,6 +119,8 @@ fn lowered_agent_says_so_and_still_keeps_other_accounts_out() {
     let done = shell.exits(&format!("run --user root '{as_worker}'"), 1);
     assert!(done.stdout == "text\n" && done.stderr.contains("stdout: Permission denied"), "{done:?}");
     shell.fails("run 'echo lost; rm stdout'", "part of stdout was rotated or removed");
+    shell.fails("run 'rm stdout; touch stdout; echo lost'", "5 bytes of stdout");
+    assert!(!shell.exits("run --user no-such-user true", 1).stderr.contains("task's output"));
 }
 
 #[test]
@@ -137,11 +139,15 @@ fn session_joins_a_task_group_after_the_isolation_is_lowered() {
     cluster.until_agents(1);
     let read = format!("job exec db --server 127.0.0.1:{port} -- cat data/table");
     assert_eq!(Shell::of(&cluster).output(&read), "rows\n");
+    let find = ["-name", "table", "-o", "-name", "stdout"];
+    let found =
+        finish(Command::new("find").arg(cluster.scratch.join("agent-0")).args(find).uid(4321).gid(4321));
+    assert_eq!(found.stdout, "", "the directories are open, but each sandbox and volume is closed");
 }
 
 #[test]
 fn running_task_keeps_what_it_started_with() {
-    let flags = ["--isolation=cgroups/mem", "--disk_watch_interval=100ms"];
+    let flags = ["--isolation=cgroups/mem"];
     let Some(mut cluster) = cluster(&flags) else { return };
     let (port, work_dir) = (free_port(), cluster.scratch.join("agent-0"));
     let _server = serve(&Shell::of(&cluster), port, "");

@@ -90,7 +90,6 @@ pub(crate) async fn local(
     directory: &mut Option<Temporary>,
 ) -> anyhow::Result<ExitCode> {
     images?;
-    crate::os::use_standard_umask();
     let mut interrupts = Interrupts::listen()?;
     let work_dir = match &flags.work_dir {
         Some(work_dir) => {
@@ -103,6 +102,8 @@ pub(crate) async fn local(
         flags.logging.log_dir.get_or_insert_with(|| work_dir.clone());
     }
     mesos_daemon::logging::init(&flags.logging, LOG_NAME)?;
+    // The work directory and the log exist by now, with the user's own umask.
+    crate::os::use_standard_umask();
     let mut options = Options::new(work_dir);
     options.agents = flags.agents;
     options.ip = flags.ip;
@@ -183,6 +184,7 @@ fn from_environment<F: Flags>(
 /// Returns the options for a single-command cluster, with a short shutdown grace period and a temporary
 /// directory.
 pub(super) fn embedded(directory: &mut Option<Temporary>) -> anyhow::Result<Options> {
+    crate::os::use_standard_umask();
     let mut options = Options::new(directory.insert(Temporary::make()?).path());
     options.agent.executor_shutdown_grace_period = Duration::from_secs(1);
     options.agent.cgroups_root = std::env::var("MESOS_CGROUPS_ROOT").unwrap_or_default();

@@ -12,7 +12,9 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use mesos_containerizer_api::Id;
 use mesos_linux::trial::Trial;
+use nix::sys::stat::{FchmodatFlags, Mode, fchmodat};
 
 use super::{BoxError, Isolator, Launch, Subject};
 use crate::helper::Spec;
@@ -65,7 +67,12 @@ pub(crate) fn create(options: &IsolationOptions, all_have_mounts: bool) -> Optio
     let mut directories = Vec::from(DIRECTORIES.map(|name| work_dir.join(name)));
     directories.extend(options.volume_directories.iter().filter(|it| !work_dir.starts_with(it)).cloned());
     if !options.private_sandboxes || access == Access::Direct {
-        directories.iter().filter(|it| is_closed(it)).for_each(|path| change_mode(path, |_| 0o755));
+        for directory in directories.iter().filter(|it| is_closed(it)) {
+            match options.private_sandboxes {
+                true => open_for_tasks(directory),
+                false => change_mode(directory, |_| 0o755),
+            }
+        }
     }
     if !options.private_sandboxes {
         return None;
@@ -82,6 +89,44 @@ pub(crate) fn create(options: &IsolationOptions, all_have_mounts: bool) -> Optio
         allows_setuid,
         open: Mutex::new(open),
     }))
+}
+
+/// Lets tasks pass a closed directory, after closing each sandbox or volume in it by its own mode.
+fn open_for_tasks(directory: &Path) {
+    let patterns: &[&str] = match directory.file_name().and_then(|name| name.to_str()) {
+        Some("meta" | "provisioner") => return,
+        Some("slaves") => &["*/frameworks/*/executors/*/runs/*"],
+        Some("csi") => &["*/volumes/*/data", "*/snapshots/*/data", "*/*/mounts/*/target"],
+        Some("volumes") if directory.join("roles").exists() => &["roles/*/*"],
+        _ => &["*"],
+    };
+    for path in patterns.iter().flat_map(|pattern| matches(directory, pattern)) {
+        let Some(found) = path.symlink_metadata().ok().filter(fs::Metadata::is_dir) else { continue };
+        // The task of a directory that root owns may change its user.
+        let withheld = if found.uid() == 0 { OTHERS & !OTHERS_PASS } else { OTHERS };
+        change_mode(&path, |mode| mode & !withheld);
+        if directory.ends_with("slaves") || directory.ends_with("containers") {
+            close_output(&path);
+        }
+    }
+    change_mode(directory, |_| 0o755);
+}
+
+/// Closes the output files of a sandbox, if it has them. A link that its task has put there is not followed.
+fn close_output(sandbox: &Path) {
+    let Ok(sandbox) = sandbox::open_directory(sandbox) else { return };
+    for name in ["stdout", "stderr"] {
+        let _ = fchmodat(&sandbox, name, Mode::from_bits_truncate(0o640), FchmodatFlags::NoFollowSymlink);
+    }
+}
+
+/// Returns the paths below `directory` that match a pattern, in which `*` stands for any one name.
+fn matches(directory: &Path, pattern: &str) -> Vec<PathBuf> {
+    let children = |path: &PathBuf| fs::read_dir(path).into_iter().flatten().flatten().map(|it| it.path());
+    pattern.split('/').fold(vec![directory.to_owned()], |paths, name| match name {
+        "*" => paths.iter().flat_map(children).collect(),
+        name => paths.iter().map(|path| path.join(name)).collect(),
+    })
 }
 
 fn is_closed(directory: &Path) -> bool {
@@ -138,6 +183,19 @@ impl PrivateSandboxes {
         });
     }
 
+    /// Closes the directories that no container needs, apart from one that has ended.
+    fn close_unused(&self, runtime: &RuntimeDir, ended: Option<&Id>) -> io::Result<()> {
+        if self.open().iter().any(|directory| directory.exists()) {
+            let subject = |id| {
+                let record = runtime.container(id).read_json(ContainerDir::CONFIG).ok()??;
+                Some(Subject::new(runtime, id, record))
+            };
+            let ids = runtime.list()?;
+            self.close(&Vec::from_iter(ids.iter().filter(|id| Some(*id) != ended).filter_map(subject)));
+        }
+        Ok(())
+    }
+
     /// Returns whether a container's programs may change their user, who then counts among the others.
     fn may_change_user(&self, record: &Record) -> bool {
         self.allows_setuid && (record.has_image || record.user.as_deref().is_none_or(|user| user == "root"))
@@ -154,11 +212,23 @@ impl PrivateSandboxes {
         self.directories.iter().find(|it| path.starts_with(it))
     }
 
-    /// Returns the mounts that hide the data of containers in a host path that is above it.
-    fn hide_below(&self, mount: &Mount) -> Vec<Mount> {
+    /// Returns the directories that no host path may show: those with data of containers, and with their secrets.
+    fn unmountable<'a>(&'a self, launch: &Launch<'a>) -> impl Iterator<Item = PathBuf> {
+        let directories =
+            self.directories.iter().map(PathBuf::as_path).chain(launch.subject.root.path().parent());
+        directories.filter_map(|it| it.canonicalize().ok())
+    }
+
+    /// Returns the mounts that hide those directories in a host path that is above them.
+    fn hide_below(&self, launch: &Launch<'_>, mount: &Mount) -> Vec<Mount> {
         let Mount::Bind { from, to, .. } = mount else { return Vec::new() };
-        let Ok(source) = from.root.join(&from.path).canonicalize() else { return Vec::new() };
-        let hidden = self.directories.iter().chain(&self.mount_disks).filter_map(|it| it.canonicalize().ok());
+        let real = |place: &RootedPath| place.root.join(place.path.trim_prefix("/")).canonicalize().ok();
+        // A path that is mounted on itself shows only what the container sees there anyway.
+        let Some(source) = real(from).filter(|source| real(to).as_ref() != Some(source)) else {
+            return Vec::new();
+        };
+        let disks = self.mount_disks.iter().filter_map(|it| it.canonicalize().ok());
+        let hidden = self.unmountable(launch).chain(disks);
         let below = hidden.filter_map(|it| Some(it.strip_prefix(&source).ok()?.to_owned()));
         let empty = |path| Mount::Virtual {
             kind: "tmpfs".into(),
@@ -176,7 +246,8 @@ impl PrivateSandboxes {
             let path = typed.map(|it| &it.path).or(volume.host_path.as_ref()).map(Path::new);
             let Some(Ok(real)) = path.filter(|it| it.is_absolute()).map(Path::canonicalize) else { continue };
             let is_within = |directory: &Path| directory.canonicalize().is_ok_and(|it| real.starts_with(it));
-            if self.directories.iter().any(|it| is_within(it)) && !own.iter().any(|it| is_within(it)) {
+            if self.unmountable(launch).any(|it| real.starts_with(it)) && !own.iter().any(|it| is_within(it))
+            {
                 return Err(format!(
                     "volume source '{}' holds data of other containers, which requires --no-private_sandboxes",
                     real.display()
@@ -206,7 +277,7 @@ impl Isolator for PrivateSandboxes {
         }
         self.check_host_paths(launch)?;
         if launch.config.container.as_ref().is_some_and(|container| !container.volumes.is_empty()) {
-            let hiding = Vec::from_iter(info.mounts.iter().flat_map(|mount| self.hide_below(mount)));
+            let hiding = Vec::from_iter(info.mounts.iter().flat_map(|mount| self.hide_below(launch, mount)));
             info.mounts.extend(hiding);
         }
         let record = &launch.subject.record;
@@ -230,7 +301,7 @@ impl Isolator for PrivateSandboxes {
         // An executor that has started without its own mounts can get its first volume.
         let with_volumes = self.directories.iter().filter(|_| !record.volumes.is_empty());
         for directory in with_volumes.filter(|it| is_closed(it) && self.is_needed_by(subject, it)) {
-            change_mode(directory, |_| 0o755);
+            open_for_tasks(directory);
             self.open().push(directory.clone());
         }
         if record.resources.iter().any(|resource| resource.shared.is_some()) {
@@ -245,14 +316,12 @@ impl Isolator for PrivateSandboxes {
         Ok(())
     }
 
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
+        let runtime = subject.root.path().ancestors().nth(2).filter(|_| subject.id.is_root());
+        Ok(runtime.map_or(Ok(()), |path| self.close_unused(&RuntimeDir::new(path), Some(&subject.id)))?)
+    }
+
     fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
-        if !self.open().is_empty() {
-            let subject = |id| {
-                let record = runtime.container(&id).read_json(ContainerDir::CONFIG).ok()??;
-                Some(Subject::new(runtime, &id, record))
-            };
-            self.close(&Vec::from_iter(runtime.list()?.into_iter().filter_map(subject)));
-        }
-        Ok(())
+        Ok(self.close_unused(runtime, None)?)
     }
 }
