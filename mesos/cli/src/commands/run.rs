@@ -66,7 +66,7 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
         Err(StartError::Stopped) => return Ok(ExitCode::from(INTERRUPTED)),
         started => started.context("cannot start a cluster")?,
     };
-    // Only who asks for a limit needs to know.
+    // The note matters only if the user has requested a memory limit.
     if args.resources.as_ref().is_some_and(|resources| resources.get_scalar("mem").is_some())
         && let Some(unenforced) = cluster.unenforced().await
     {

@@ -307,7 +307,7 @@ impl Isolator for PrivateSandboxes {
         if record.resources.iter().any(|resource| resource.shared.is_some()) {
             return Ok(());
         }
-        // A volume keeps its mode for good, so it waits for a directory that is about to be closed.
+        // A change of mode is permanent, so skip volumes whose directory will be closed later.
         let waits = self.access == Access::Mounted && self.may_change_user(record);
         let is_covered = |path| self.directory_of(path).is_some_and(|it| waits || is_closed(it));
         let open = record.volumes.iter().filter(|volume| !is_covered(&volume.directory));
