@@ -3,6 +3,7 @@
 use std::process::Command;
 
 use anyhow::Result;
+use mesos_linux::seccomp::Profile;
 use serde_json::{Value, json};
 
 use crate::workspace::{COMMAND, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, VIRTUAL, Workspace};
@@ -11,8 +12,10 @@ use crate::workspace::{COMMAND, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, VIRTUAL
 pub(crate) const LOOP: &str = "crun-loop";
 
 pub(crate) fn run(workspace: &Workspace, count: usize) -> Result<()> {
+    let profile = Profile::docker();
+    let allowed = Vec::from_iter(profile.allowed_calls());
     workspace.for_each_bundle(count, |name, bundle| {
-        std::fs::write(bundle.join("config.json"), config(workspace, name).to_string())?;
+        std::fs::write(bundle.join("config.json"), config(workspace, name, &allowed).to_string())?;
         let state = workspace.run().join("crun");
         crate::run_checked(
             Command::new("crun").arg("--root").arg(state).args(["run", "--bundle"]).arg(bundle).arg(name),
@@ -20,8 +23,8 @@ pub(crate) fn run(workspace: &Workspace, count: usize) -> Result<()> {
     })
 }
 
-/// Returns the OCI runtime configuration. crun sets up the devices itself.
-fn config(workspace: &Workspace, name: &str) -> Value {
+/// Returns the OCI runtime configuration with an agent's default isolation. crun sets up the devices itself.
+fn config(workspace: &Workspace, name: &str, allowed: &[&str]) -> Value {
     let mount = |kind: &str, source: &str, place: &str, options: &str| {
         let options: Vec<_> = options.split_terminator(',').collect();
         json!({ "type": kind, "source": source, "destination": format!("/{place}"), "options": options })
@@ -38,7 +41,8 @@ fn config(workspace: &Workspace, name: &str) -> Value {
             "namespaces": [{ "type": "mount" }, { "type": "pid" }, { "type": "ipc" }],
             "readonlyPaths": READ_ONLY.map(|place| format!("/{place}")),
             "cgroupsPath": format!("/{}/{name}", workspace.cgroups_root()),
-            "resources": { "cpu": { "shares": 1024 }, "memory": { "limit": MEMORY_BYTES } },
+            "resources": { "cpu": { "shares": 1024 }, "memory": { "limit": MEMORY_BYTES }, "pids": { "limit": 8192 } },
+            "seccomp": { "defaultAction": "SCMP_ACT_ERRNO", "syscalls": [{ "names": allowed, "action": "SCMP_ACT_ALLOW" }] },
         },
     })
 }

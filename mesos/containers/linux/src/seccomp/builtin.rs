@@ -91,6 +91,12 @@ impl Profile {
         profile
     }
 
+    /// Returns the calls that a rule allows whatever their arguments are.
+    pub fn allowed_calls(&self) -> impl Iterator<Item = &str> {
+        let rules = self.syscalls.iter().filter(|rule| rule.action == ALLOW && rule.args.is_empty());
+        rules.flat_map(|rule| &rule.names).map(String::as_str)
+    }
+
     pub(crate) fn permissive() -> Self {
         Self { default_action: ALLOW.to_owned(), ..Self::default() }
     }
