@@ -77,9 +77,18 @@ pub type Validity = Box<dyn Fn() -> bool + Send + Sync>;
 pub enum Authentication {
     /// The request was authenticated as this principal.
     Authenticated(Principal),
+    /// The request may proceed without a principal, as in a realm that has no authenticator.
+    Anonymous,
     /// The credentials are missing or invalid. The server responds with 401 and these challenges, such as
     /// `Basic realm="x"`.
     Unauthorized(Vec<String>),
+    /// Like [`Unauthorized`](Self::Unauthorized), with a text that tells a person how to get credentials.
+    Explained {
+        /// The challenges.
+        challenges: Vec<String>,
+        /// The body of the response.
+        advice: String,
+    },
     /// The credentials are recognized but access is denied. The server responds with 403 and this reason.
     Forbidden(String),
     /// Like [`Unauthorized`](Self::Unauthorized), but the server responds only after a delay, which slows down
@@ -102,9 +111,13 @@ impl Authentication {
     }
 
     /// Returns the principal, or the error response if authentication failed.
-    pub(crate) fn into_principal(self) -> Result<Principal, Response> {
+    pub(crate) fn into_principal(self) -> Result<Option<Principal>, Response> {
         match self {
-            Self::Authenticated(principal) => Ok(principal),
+            Self::Authenticated(principal) => Ok(Some(principal)),
+            Self::Anonymous => Ok(None),
+            Self::Explained { challenges, advice } => {
+                Err(Response::unauthorized(challenges).with_text(advice))
+            }
             Self::Unauthorized(challenges) | Self::Delayed { challenges, .. } => {
                 Err(Response::unauthorized(challenges))
             }

@@ -251,6 +251,7 @@ impl Messages {
                     self.sender.pid(),
                     &self.head.name,
                     self.head.token.as_deref(),
+                    false, // The HTTP server reads messages with forwarding headers.
                 );
                 if !matches!(verdict, Verdict::Accept) {
                     self.verdict = Some(verdict);

@@ -1,19 +1,21 @@
 //! Node-wide access control for messages and requests.
 
+use std::any::Any;
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 
-use super::{Authenticator, Request, Response};
+use super::{Authenticator, Inbound, Request, Response};
 use crate::Upid;
+use crate::tls::Tls;
 
 /// Decides which messages and requests a node accepts from its sockets. The default methods accept all.
 ///
 /// A message names its own sender, so without a policy any client can impersonate any process. Install one
 /// with [`NodeBuilder::access_policy`](crate::NodeBuilder::access_policy). Methods must not block.
-pub trait AccessPolicy: fmt::Debug + Send + Sync + 'static {
+pub trait AccessPolicy: Any + fmt::Debug + Send + Sync {
     /// Returns the token that accompanies messages to a node, in the `Libprocess-Token` header. It must be
     /// printable ASCII without spaces.
     fn token(&self, _to: SocketAddr) -> Option<String> {
@@ -62,9 +64,41 @@ pub trait AccessPolicy: fmt::Debug + Send + Sync + 'static {
         None
     }
 
-    /// Returns the authenticator for a route that has no realm. `path` is relative to its process.
-    fn default_authenticator(&self, _path: &str) -> Option<Arc<dyn Authenticator>> {
+    /// Returns the authenticator for a route that has no realm, or whose realm has no authenticator. `path` is relative
+    /// to its process.
+    fn default_authenticator(&self, _realm: Option<&str>, _path: &str) -> Option<Arc<dyn Authenticator>> {
         None
+    }
+
+    /// Returns the TLS configuration that a node without one of its own accepts beside plain text. It is
+    /// asked for each connection, so a node can get a certificate while it runs. Later calls must return the same one.
+    fn tls(&self) -> Option<Tls> {
+        None
+    }
+
+    /// Returns whether a new connection to an address uses that [configuration](Self::tls).
+    fn reach(&self, _to: SocketAddr) -> Reach {
+        Reach::Plain
+    }
+}
+
+/// How a connection is opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    /// Without TLS.
+    Plain,
+    /// With TLS.
+    Encrypted,
+    /// With TLS, or without it if the handshake fails.
+    Either,
+}
+
+impl dyn AccessPolicy {
+    /// Returns the configuration for a connection to an address, and whether plain text may replace it.
+    pub(crate) fn tls_toward(&self, to: SocketAddr) -> Option<(Tls, bool)> {
+        let tls = self.tls()?;
+        let reach = self.reach(to);
+        (reach != Reach::Plain).then_some((tls, reach == Reach::Either))
     }
 }
 
@@ -83,6 +117,10 @@ pub struct MessageOrigin<'a> {
     pub token: Option<&'a str>,
     /// The connection's verified client certificate.
     pub certificate: Option<&'a Certificate>,
+    /// The connection.
+    pub connection: &'a Inbound,
+    /// Whether a proxy has passed the message on, so that the connection is not the sender's.
+    pub is_forwarded: bool,
 }
 
 /// The decision about a message.

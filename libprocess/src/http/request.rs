@@ -8,8 +8,8 @@ use hyper::upgrade::OnUpgrade;
 use hyper::{HeaderMap, Method, Uri};
 use parking_lot::Mutex;
 
-use super::Certificate;
 use super::{BodyReader, Principal, accept, target};
+use super::{Certificate, Inbound};
 use crate::routes::Admitted;
 
 /// An HTTP request to a route. It includes the complete body, unless the route streams the body.
@@ -29,6 +29,8 @@ pub struct Request {
     pub body: Bytes,
     /// The remote address of the connection.
     pub peer: SocketAddr,
+    /// The connection.
+    pub connection: Arc<Inbound>,
     /// The authenticated principal, if the request has been authenticated.
     pub principal: Option<Principal>,
     /// The verified client certificate, if the connection has one.
@@ -56,8 +58,8 @@ impl Request {
     pub fn new(method: Method, path_and_query: &str) -> Self {
         let (path, query) = path_and_query.split_once('?').unwrap_or((path_and_query, ""));
         let query = Query(target::parameters(query).unwrap_or_default());
-        let peer = (Ipv4Addr::LOCALHOST, 0).into();
-        Self::assemble(method, path.to_owned(), query, HeaderMap::new(), Bytes::new(), peer)
+        let connection = Arc::new(Inbound::new((Ipv4Addr::LOCALHOST, 0).into(), None, false));
+        Self::assemble(method, path.to_owned(), query, HeaderMap::new(), Bytes::new(), connection)
     }
 
     /// Creates a GET request. See [`Request::new`].
@@ -79,10 +81,10 @@ impl Request {
         method: Method,
         uri: &Uri,
         headers: HeaderMap,
-        peer: SocketAddr,
+        connection: Arc<Inbound>,
     ) -> Result<Self, String> {
         let query = Query(target::parameters(uri.query().unwrap_or(""))?);
-        let request = Self::assemble(method, uri.path().to_owned(), query, headers, Bytes::new(), peer);
+        let request = Self::assemble(method, uri.path().to_owned(), query, headers, Bytes::new(), connection);
         Ok(Self { raw_query: uri.query().map(Box::from), ..request })
     }
 
@@ -92,7 +94,7 @@ impl Request {
         query: Query,
         headers: HeaderMap,
         body: Bytes,
-        peer: SocketAddr,
+        connection: Arc<Inbound>,
     ) -> Self {
         let (process, rest) = target::split(&path);
         let process = target::decode(process).unwrap_or_else(|_| process.to_owned());
@@ -103,7 +105,8 @@ impl Request {
             query,
             headers,
             body,
-            peer,
+            peer: connection.peer,
+            connection,
             principal: None,
             certificate: None,
             process,
@@ -129,6 +132,11 @@ impl Request {
     /// Returns the value of a header, or `None` if it is missing or not ASCII.
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.get(name)?.to_str().ok()
+    }
+
+    /// Returns whether a proxy has passed the request on, as a header such as `Via` or `X-Forwarded-For` shows.
+    pub fn is_forwarded(&self) -> bool {
+        super::inbound::is_forwarded(&self.headers)
     }
 
     /// Returns whether the `Accept` header allows a response of this media type. See

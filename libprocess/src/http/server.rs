@@ -86,7 +86,10 @@ pub(crate) async fn serve_on(
     let mut spare = ReservedDescriptor::of(&listener);
     let mut is_full = false;
     let mut shutdown = std::pin::pin!(shutdown);
-    let mut reloading = std::pin::pin!(OptionFuture::from(tls.as_ref().map(Tls::watch_files)));
+    // The flag says whether plain text is accepted whatever the settings say.
+    let mut tls = tls.map(|tls| (tls, false));
+    let watch_files = |(tls, _): (Tls, bool)| async move { tls.watch_files().await };
+    let mut reloading = std::pin::pin!(OptionFuture::from(tls.clone().map(watch_files)));
     loop {
         tokio::select! {
             biased;
@@ -107,12 +110,16 @@ pub(crate) async fn serve_on(
                     is_full = false;
                     let address = SocketAddr::new(address.ip().to_canonical(), address.port());
                     prepare(&stream, limits);
+                    if tls.is_none() && let Some(offered) = server.service.tls() {
+                        tls = Some((offered, true));
+                        reloading.set(tls.clone().map(watch_files).into());
+                    }
                     let server = Arc::clone(&server);
                     let stopped = stopped.clone();
                     let task = match tls.clone() {
                         None => connections.spawn(serve_connection(stream, address, server, stopped)),
-                        Some(tls) => connections.spawn(async move {
-                            serve_secure(&tls, stream, address, server, stopped).await;
+                        Some((tls, allows_plain)) => connections.spawn(async move {
+                            serve_secure(&tls, allows_plain, stream, address, server, stopped).await;
                         }),
                     };
                     open_connections.enter(task.id(), address.ip());
@@ -139,6 +146,7 @@ pub(crate) async fn serve_on(
 #[cfg(feature = "tls")]
 async fn serve_secure(
     tls: &Tls,
+    allows_plain: bool,
     stream: TcpStream,
     address: SocketAddr,
     server: Arc<Server>,
@@ -147,7 +155,7 @@ async fn serve_secure(
     use crate::tls::{Accepted, Session};
 
     let accepted = tokio::select! {
-        accepted = tls.accept(stream, address.ip()) => accepted,
+        accepted = tls.accept(stream, address.ip(), allows_plain) => accepted,
         // Shutdown does not wait for handshakes.
         _ = stopped.wait_for(|stopped| *stopped) => return,
     };
@@ -166,6 +174,7 @@ async fn serve_secure(
 #[cfg(not(feature = "tls"))]
 async fn serve_secure(
     tls: &Tls,
+    _allows_plain: bool,
     _stream: TcpStream,
     _address: SocketAddr,
     _server: Arc<Server>,

@@ -123,9 +123,10 @@ impl Task {
             lease = self.proven_incoming() => return self.carry(lease).await,
             stream = self.open() => stream?,
         };
-        match &self.sockets.tls {
+        let own = self.sockets.tls.clone().map(|tls| (tls, false));
+        match own.or_else(|| self.sockets.policy.as_ref()?.tls_toward(self.address)) {
             None => self.serve_plain(stream).await,
-            Some(tls) => self.serve_secure(tls, stream).await,
+            Some((tls, allows_plain)) => self.serve_secure(&tls, allows_plain, stream).await,
         }
     }
 
@@ -176,7 +177,7 @@ impl Task {
     }
 
     #[cfg(feature = "tls")]
-    async fn serve_secure(&self, tls: &Tls, stream: TcpStream) -> io::Result<()> {
+    async fn serve_secure(&self, tls: &Tls, allows_plain: bool, stream: TcpStream) -> io::Result<()> {
         let connecting = async { Ok(tls.connect(stream, self.address).await) };
         match self.unless_aborted(connecting).await? {
             Ok(secured) => {
@@ -194,7 +195,7 @@ impl Task {
                 served
             }
             // The peer may not support TLS.
-            Err(error) if tls.settings().support_downgrade => {
+            Err(error) if allows_plain || tls.settings().support_downgrade => {
                 debug!(address = %self.address, %error, "TLS handshake with remote node failed; downgrading to plaintext");
                 self.serve_plain(self.open().await?).await
             }
@@ -225,7 +226,7 @@ impl Task {
     }
 
     #[cfg(not(feature = "tls"))]
-    async fn serve_secure(&self, tls: &Tls, _stream: TcpStream) -> io::Result<()> {
+    async fn serve_secure(&self, tls: &Tls, _allows_plain: bool, _stream: TcpStream) -> io::Result<()> {
         match *tls {}
     }
 

@@ -65,7 +65,7 @@ impl Guard {
                 Authentication::Delayed { delay, .. } => delay,
                 _ => Duration::ZERO,
             };
-            request.principal = Some(found.into_principal().map_err(|response| Refusal { response, delay })?);
+            request.principal = found.into_principal().map_err(|response| Refusal { response, delay })?;
             validity = validity.or_else(|| authenticator.validity(request));
         }
         if let Some(authorization) = &self.authorization {

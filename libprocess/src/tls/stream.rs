@@ -28,10 +28,15 @@ pub(crate) enum Accepted {
 }
 
 impl Tls {
-    /// Detects whether the client uses TLS, if downgrade is allowed, and performs the handshake.
-    pub(crate) async fn accept(&self, stream: TcpStream, from: IpAddr) -> io::Result<Accepted> {
+    /// Detects whether the client uses TLS, if the caller or the settings allow plain text, and performs the handshake.
+    pub(crate) async fn accept(
+        &self,
+        stream: TcpStream,
+        from: IpAddr,
+        allows_plain: bool,
+    ) -> io::Result<Accepted> {
         // No timeout here: a peer that only links may send nothing for a long time.
-        if self.settings().support_downgrade && !begins_with_handshake(&stream).await? {
+        if (allows_plain || self.settings().support_downgrade) && !begins_with_handshake(&stream).await? {
             return Ok(Accepted::Plain(stream));
         }
         let accepting = async {

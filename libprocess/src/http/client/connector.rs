@@ -55,13 +55,13 @@ impl Connector {
     }
 
     /// Opens a stream to the server in `uri`.
-    pub(super) async fn connect(mut self, uri: Uri) -> Result<Stream, Error> {
+    pub(super) async fn connect(self, uri: Uri) -> Result<Stream, Error> {
         let connect_timeout = self.connect_timeout;
         let stream = async move {
             Ok::<Stream, Error>(match (&self.unix_socket, uri.scheme_str()) {
                 (Some(path), _) => Box::new(TokioIo::new(crate::os::connect_unix(path).await?)),
                 (None, Some("https")) => Box::new(self.secure.connect(self.http, uri).await?),
-                (None, _) => Box::new(self.http.call(uri).await?),
+                (None, _) => self.secure.connect_by_policy(self.http, uri).await?,
             })
         };
         timeout(connect_timeout, stream)

@@ -4,8 +4,9 @@ use hyper::Uri;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
+use tower_service::Service;
 
-use super::connector::Error;
+use super::connector::{self, Error};
 
 pub(super) type Stream = TokioIo<TcpStream>;
 
@@ -17,6 +18,14 @@ pub(super) struct Secure;
 impl Secure {
     pub(super) fn new(_trust: Trust) -> Self {
         Self
+    }
+
+    pub(super) async fn connect_by_policy(
+        &self,
+        mut http: HttpConnector,
+        uri: Uri,
+    ) -> Result<connector::Stream, Error> {
+        Ok(Box::new(http.call(uri).await?))
     }
 
     pub(super) async fn connect(&self, _http: HttpConnector, _uri: Uri) -> Result<Stream, Error> {

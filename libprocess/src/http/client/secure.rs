@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use hyper::Uri;
 use hyper_openssl::SslStream;
@@ -17,8 +17,8 @@ use tokio::net::TcpStream;
 use tower_service::Service;
 
 use super::ClientBuilder;
-use super::connector::Error;
-use crate::http::Certificate;
+use super::connector::{self, Error};
+use crate::http::{AccessPolicy, Certificate};
 use crate::tls::{Settings, Subject, Tls, TlsError};
 
 pub(super) type Stream = MaybeHttpsStream<TokioIo<TcpStream>>;
@@ -32,6 +32,8 @@ pub(super) struct Trust {
     anyone: bool,
     /// Selects the certificates that need not contain the server's IP address.
     servers: Option<fn(&Certificate) -> bool>,
+    /// Overrides all other fields while it has a TLS configuration.
+    policy: Option<Arc<dyn AccessPolicy>>,
 }
 
 /// A connector for `https` URLs.
@@ -46,28 +48,51 @@ impl Secure {
         Self { trust, connector: OnceLock::new() }
     }
 
-    pub(super) async fn connect(&self, http: HttpConnector, uri: Uri) -> Result<Stream, Error> {
+    /// Connects for an `http` URL, with TLS if the policy says so.
+    pub(super) async fn connect_by_policy(
+        &self,
+        mut http: HttpConnector,
+        uri: Uri,
+    ) -> Result<connector::Stream, Error> {
+        let stream = http.call(uri.clone()).await?;
+        let Some(policy) = &self.trust.policy else { return Ok(Box::new(stream)) };
+        let to = stream.inner().peer_addr()?;
+        let Some((tls, allows_plain)) = policy.tls_toward(to) else { return Ok(Box::new(stream)) };
+        match handshake_as_node(&tls, policy.trusted_servers(), stream, &uri).await {
+            Ok(secured) => Ok(Box::new(secured)),
+            // The name might lead to another address the second time.
+            Err(_) if allows_plain => Ok(Box::new(http.call(format!("http://{to}").parse()?).await?)),
+            Err(error) => Err(error),
+        }
+    }
+
+    pub(super) async fn connect(&self, mut http: HttpConnector, uri: Uri) -> Result<Stream, Error> {
+        if let Some(policy) = &self.trust.policy
+            && let Some(tls) = policy.tls()
+        {
+            return handshake_as_node(&tls, policy.trusted_servers(), http.call(uri.clone()).await?, &uri)
+                .await;
+        }
         if let Some(node) = &self.trust.node {
             let tls = node.as_ref().map_err(ToString::to_string)?;
-            return connect_as_node(tls, self.trust.servers, http, uri).await;
+            return handshake_as_node(tls, self.trust.servers, http.call(uri.clone()).await?, &uri).await;
         }
         let tls = self.connector.get_or_init(|| https(http, &self.trust));
         tls.clone().map_err(Error::from)?.call(uri).await
     }
 }
 
-/// Connects with a node's TLS configuration, which also accepts a certificate for the host name that an
+/// Performs the handshake with a node's TLS configuration, which also accepts a certificate for the host name that an
 /// address resolves to, and reloads files that have changed.
-async fn connect_as_node(
+async fn handshake_as_node(
     tls: &Tls,
     servers: Option<fn(&Certificate) -> bool>,
-    mut http: HttpConnector,
-    uri: Uri,
+    stream: TokioIo<TcpStream>,
+    uri: &Uri,
 ) -> Result<Stream, Error> {
-    let host = uri.host().unwrap_or_default().trim_matches(['[', ']']).to_owned();
-    let stream = http.call(uri).await?;
+    let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
     // An IP address in a URL counts as a name of the server.
-    let (ssl, subject) = tls.to_host(&host, true).await?;
+    let (ssl, subject) = tls.to_host(host, true).await?;
     let mut stream = SslStream::new(ssl, stream)?;
     let connected = Pin::new(&mut stream).connect().await;
     let is_trusted = servers.is_some_and(|trusts| {
@@ -120,6 +145,14 @@ impl ClientBuilder {
             }
             Tls::new(settings)
         });
+        self
+    }
+
+    /// Connects as the node with this policy does. While the policy has a [TLS configuration](AccessPolicy::tls),
+    /// `https` URLs use it, and `http` URLs use it for the addresses that the policy [selects](AccessPolicy::reach).
+    #[must_use]
+    pub fn access_policy(mut self, policy: Option<&Arc<dyn AccessPolicy>>) -> Self {
+        self.trust.policy = policy.cloned();
         self
     }
 

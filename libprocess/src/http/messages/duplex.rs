@@ -47,9 +47,11 @@ impl DuplexStream {
         address: SocketAddr,
         certificate: Option<Arc<Certificate>>,
     ) -> Self {
+        let connection = Arc::new(transport.describe(address));
         let peer = Peer::new(transport, &server.limits);
         let position = server.delivery_order.position(&peer, address.ip());
-        let receiver = Receiver { server: Arc::clone(server), peer, address, position, certificate };
+        let receiver =
+            Receiver { server: Arc::clone(server), peer, address, position, certificate, connection };
         Self(Box::new(Messages::new(Arc::new(receiver))))
     }
 

@@ -195,6 +195,7 @@ impl<'a> MessageHeaders<'a> {
                 6 if is("expect") || is("origin") => return None,
                 7 if is("upgrade") || is("trailer") => return None,
                 16 if is("content-encoding") => return None,
+                _ if crate::http::inbound::is_forwarding_header(header.name) => return None,
                 _ => {}
             }
         }

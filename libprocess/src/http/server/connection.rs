@@ -73,9 +73,10 @@ pub(in crate::http) fn serve_session<T: Transport + 'static>(
     stopped: watch::Receiver<bool>,
 ) -> impl Future<Output = ()> + Send + use<T> {
     let certificate = transport.certificate().map(Arc::new);
+    let connection = Arc::new(transport.describe(address));
     let peer = Peer::new(transport, &server.limits);
     let position = server.delivery_order.position(&peer, address.ip());
-    let receiver = Arc::new(Receiver { server, peer, address, position, certificate });
+    let receiver = Arc::new(Receiver { server, peer, address, position, certificate, connection });
     serve_within_limits(receiver, session, stopped)
 }
 

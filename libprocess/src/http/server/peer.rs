@@ -14,6 +14,7 @@ use std::cell::RefCell;
 use std::future::poll_fn;
 use std::io;
 use std::mem::MaybeUninit;
+use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::{Arc, Weak};
 use std::task::{Context, Poll};
@@ -27,9 +28,9 @@ use tokio::net::TcpStream;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, Sleep, sleep_until};
 
-use crate::http::Certificate;
 use crate::http::Limits;
 use crate::http::body::pipe::{PipeError, Watch};
+use crate::http::{Certificate, Inbound};
 use idle::IdlePolicy;
 pub(crate) use raw::RawStream;
 use upgrade::Upgrade;
@@ -73,6 +74,11 @@ pub(crate) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
     fn certificate(&self) -> Option<Certificate> {
         None
     }
+
+    /// Describes the connection, whose other end is `peer`.
+    fn describe(&self, peer: SocketAddr) -> Inbound {
+        Inbound::new(peer, None, false)
+    }
 }
 
 #[cfg(feature = "tls")]
@@ -100,9 +106,18 @@ impl Transport for tokio_openssl::SslStream<TcpStream> {
     fn certificate(&self) -> Option<Certificate> {
         self.ssl().peer_certificate().as_deref().map(Certificate::of)
     }
+
+    fn describe(&self, peer: SocketAddr) -> Inbound {
+        Inbound::new(peer, self.get_ref().describe(peer).local, true)
+    }
 }
 
 impl Transport for TcpStream {
+    fn describe(&self, peer: SocketAddr) -> Inbound {
+        let local = self.local_addr().ok().map(|it| SocketAddr::new(it.ip().to_canonical(), it.port()));
+        Inbound::new(peer, local, false)
+    }
+
     fn reset(&self) {
         // If this fails, an ordinary close is good enough.
         let _ = socket2::SockRef::from(self).set_linger(Some(Duration::ZERO));

@@ -32,7 +32,7 @@ use crate::http::server::{cross_site, host};
 use crate::http::{
     Admission, BodyPolicy, BodyReader, Delivery, Incoming, Reply, Request, Response, accept, target,
 };
-use crate::http::{Certificate, MessageOrigin, Verdict};
+use crate::http::{Certificate, Inbound, MessageOrigin, Verdict, inbound};
 use crate::{Upid, panic, trace};
 
 /// The body of a rejected request is drained if it is at most this large, so that the connection can be
@@ -49,6 +49,7 @@ pub(in crate::http) struct Receiver {
     pub(in crate::http) address: SocketAddr,
     pub(in crate::http) position: Position,
     pub(in crate::http) certificate: Option<Arc<Certificate>>,
+    pub(in crate::http) connection: Arc<Inbound>,
 }
 
 /// The peer has disconnected, so no response can be sent.
@@ -90,11 +91,18 @@ enum Step {
 }
 
 impl Receiver {
-    pub(in crate::http) fn check_message(&self, from: &Upid, name: &str, token: Option<&str>) -> Verdict {
+    pub(in crate::http) fn check_message(
+        &self,
+        from: &Upid,
+        name: &str,
+        token: Option<&str>,
+        is_forwarded: bool,
+    ) -> Verdict {
         if self.server.limits.idle_timeout.is_some() {
             self.peer.keep_open();
         }
-        let origin = MessageOrigin { from, name, token, certificate: self.certificate.as_deref() };
+        let (certificate, connection) = (self.certificate.as_deref(), &*self.connection);
+        let origin = MessageOrigin { from, name, token, certificate, connection, is_forwarded };
         self.server.service.check_message(&origin)
     }
 
@@ -174,7 +182,10 @@ impl Receiver {
         let token = head.headers.get(message::TOKEN).and_then(|value| value.to_str().ok());
         let verdict = match head.headers.contains_key(ORIGIN) {
             true => Verdict::Reject("a browser may not send messages"),
-            false => self.check_message(&from.parse().unwrap_or_else(|_| Upid::nobody()), &name, token),
+            false => {
+                let sender = from.parse().unwrap_or_else(|_| Upid::nobody());
+                self.check_message(&sender, &name, token, inbound::is_forwarded(&head.headers))
+            }
         };
         verdict.resolve().await.map_err(|reason| Rejection::Close(Response::forbidden(reason)))?;
         let mut share = Share::default();
@@ -206,7 +217,7 @@ impl Receiver {
         if let Some(rejection) = cross_site::rejection(&method, &headers) {
             return Step::Refused(rejection);
         }
-        let mut request = match Request::received(method, &uri, headers, self.address) {
+        let mut request = match Request::received(method, &uri, headers, Arc::clone(&self.connection)) {
             Ok(request) => Box::new(request),
             Err(text) => return Step::Refused(Response::bad_request(text)),
         };

@@ -2,6 +2,7 @@
 
 use crate::http::{Admission, Arrival, BodyPolicy, Delivery, Incoming, Reply, Request};
 use crate::http::{MessageOrigin, Verdict};
+use crate::tls::Tls;
 
 /// A handler for the messages and requests that a [server](crate::http::serve) receives.
 ///
@@ -31,5 +32,11 @@ pub trait Service: Send + Sync + 'static {
     /// Decides whether to deliver a message. The default accepts all.
     fn check_message(&self, _origin: &MessageOrigin<'_>) -> Verdict {
         Verdict::Accept
+    }
+
+    /// Returns the TLS configuration that a server without one accepts beside plain text. See
+    /// [`AccessPolicy::tls`](crate::http::AccessPolicy::tls).
+    fn tls(&self) -> Option<Tls> {
+        None
     }
 }

@@ -9,6 +9,7 @@ use crate::http::{Admission, Arrival, Delivery, Incoming, Reply, Request, Respon
 use crate::node::WeakNode;
 use crate::pid::AnyProcess;
 use crate::routes::{Admitted, Endpoint};
+use crate::tls::Tls;
 use crate::{Clock, Node, Upid};
 
 /// The server's view of a node. It does not keep the node alive.
@@ -50,8 +51,9 @@ impl NodeService {
         }
         request.params = endpoint.parameters(path).map_err(Response::bad_request)?;
         let mut guard = node.guard(id, &endpoint);
-        if let (Some(policy), None) = (&self.policy, &endpoint.route.realm) {
-            guard.authenticator = policy.default_authenticator(&endpoint.route.path);
+        if let (Some(policy), None) = (&self.policy, &guard.authenticator) {
+            guard.authenticator =
+                policy.default_authenticator(endpoint.route.realm.as_deref(), &endpoint.route.path);
         }
         Ok(Admitted { endpoint, guard })
     }
@@ -121,6 +123,10 @@ impl Service for NodeService {
 
     fn check_message(&self, origin: &MessageOrigin<'_>) -> Verdict {
         self.policy.as_ref().map_or(Verdict::Accept, |policy| policy.check_message(self.address, origin))
+    }
+
+    fn tls(&self) -> Option<Tls> {
+        self.policy.as_ref()?.tls()
     }
 
     fn admit(&self, request: &mut Request) -> Admission {
