@@ -1,13 +1,16 @@
 //! HTTP authentication realms of the agent, and the credentials that the agent and its executors use.
 
 use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use libprocess::{Node, NodeBuilder};
 use mesos_api::v1::{ContainerId, ExecutorInfo};
+use mesos_auth::{Bundle, Reloading, Role};
 use mesos_auth::{Credential, Credentials, JwtAuthenticator};
-use mesos_auth::{Reloading, Role};
 use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig, credentials, tokens};
+use mesos_daemon::security::gate::{self, Gate};
 use mesos_modules::AccessModules;
 
 use crate::flags::AgentFlags;
@@ -19,6 +22,9 @@ pub(crate) const READWRITE: &str = "mesos-agent-readwrite";
 /// The realm of the executor API.
 pub(crate) const EXECUTOR: &str = "mesos-agent-executor";
 
+/// The members that may read. A master relays the requests of its web UI.
+pub(crate) const READONLY_ROLES: &[Role] = &[Role::Operator, Role::Master];
+
 /// The process that handles paths without a process ID prefix.
 const DELEGATE: &str = "slave(1)";
 
@@ -27,7 +33,7 @@ const DELEGATE: &str = "slave(1)";
 pub(crate) struct Identity {
     /// The credential for authenticating with the master.
     pub(crate) credential: Option<Credential>,
-    /// Issues the tokens that executors authenticate with. `None` without `--jwt_secret_key`.
+    /// Issues the tokens that executors authenticate with. `None` on an open agent without `--jwt_secret_key`.
     pub(crate) tokens: Option<Arc<Reloading<JwtAuthenticator>>>,
 }
 
@@ -45,8 +51,7 @@ pub(crate) fn realm_configs(flags: &AgentFlags) -> impl Iterator<Item = RealmCon
     let (authenticators, needs) = (flags.access.http_authenticators.as_str(), "http_credentials");
     let all = all.into_iter().filter(|(config, ..)| *config);
     all.map(move |(_, realm, flag)| {
-        let roles: &[Role] =
-            if realm == READONLY { &[Role::Operator, Role::Master] } else { &[Role::Operator] };
+        let roles = if realm == READONLY { READONLY_ROLES } else { &[Role::Operator] };
         RealmConfig { realm, flag, authenticators, needs, roles }
     })
 }
@@ -66,7 +71,17 @@ pub(crate) fn guard(
     let of_flag = |flag| move |source| AccessError::Credentials { flag, source };
     let credential = flags.credential.as_deref().map(Credentials::read_one).transpose();
     let credential = credential.map_err(of_flag("credential"))?;
-    let key = flags.jwt_secret_key.as_deref().map(|path| tokens(EXECUTOR, path)).transpose()?;
+    let gate = Gate::of(node).filter(|gate| gate.is_active());
+    let key_file = match (&flags.jwt_secret_key, gate) {
+        (None, Some(_)) => {
+            Some(own_token_key(&flags.work_dir).map_err(|error| AccessError::Key(error.to_string()))?)
+        }
+        (given, _) => given.clone(),
+    };
+    let key = key_file.map(|path| tokens(EXECUTOR, &path)).transpose()?;
+    if let Some((gate, key)) = gate.zip(key.clone()) {
+        gate.accept_tokens(JwtAuthenticator::for_realm(key, EXECUTOR));
+    }
     let credentials = credentials("http_credentials", flags.http_credentials.as_deref())?;
     let guards = HttpAuthenticators {
         credentials,
@@ -86,6 +101,17 @@ pub(crate) fn guard(
             .guard(node, RealmConfig { realm: EXECUTOR, flag, authenticators: "", needs, roles: &[] })?;
     }
     Ok(Identity { credential, tokens: made })
+}
+
+/// Returns the file with the key that the agent has made for its executors' tokens, and makes it at the first call.
+fn own_token_key(work_dir: &Path) -> io::Result<PathBuf> {
+    let directory = gate::directory(work_dir, Role::Agent);
+    let path = directory.join(Bundle::JWT_KEY);
+    if !path.exists() {
+        gate::create_directory(&directory)?;
+        stout::fs::write_atomic(&path, mesos_auth::random_secret()?.as_bytes())?;
+    }
+    Ok(path)
 }
 
 /// The container ID prefix of all local resource providers.

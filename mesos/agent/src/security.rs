@@ -1,9 +1,10 @@
-//! The agent's part of the secure profile.
+//! The agent's part of the profiles.
 
 use libprocess::NodeBuilder;
 use mesos_auth::{Bundle, Role};
 use mesos_coordination::MasterAddress;
 use mesos_daemon::security::Transport;
+use mesos_daemon::security::gate::Storage;
 use mesos_daemon::security::{DaemonNode, Profile, is_true};
 use stout::flags::Presets;
 
@@ -83,6 +84,11 @@ impl AgentFlags {
             has_credentials: self.credential.is_some(),
             http_credentials: self.http_credentials.as_deref(),
             realms: access::realm_configs(self).collect(),
+            configures_authentication: self.credential.is_some()
+                || self.http_credentials.is_some()
+                || self.authenticate_http_executors,
+            roles_by_realm: &[(access::READONLY, access::READONLY_ROLES), (access::EXECUTOR, &[])],
+            storage: Some(Storage { work_dir: self.work_dir.clone(), state: "meta" }),
         };
         let mut builder = node.builder()?;
         if let MasterAddress::Standalone(master) = &self.master

@@ -131,7 +131,7 @@ pub(crate) async fn spawn(
         Some(authorizer) => authorizer,
         None => {
             let module = extensions.access.authorizer.clone();
-            access::authorizer(&flags.access, "authorizer", &flags.authorizer, module)?
+            access::authorizer(node, &flags.access, "authorizer", &flags.authorizer, module)?
         }
     };
     let (files, logging) = serve_node(node, &authorizer, parts.files, parts.logging, parts.verbosity)?;

@@ -3,6 +3,7 @@
 pub(crate) mod backup;
 pub(crate) mod containers;
 pub(crate) mod csi;
+mod device_login;
 mod doctor;
 #[cfg(all(test, unix))]
 mod example_tests;
@@ -10,6 +11,7 @@ mod examples;
 mod help;
 mod images;
 pub(crate) mod job;
+pub(crate) mod join;
 pub(crate) mod log;
 mod login;
 pub(crate) mod maintenance;
@@ -31,6 +33,7 @@ use clap::{Args as ClapArgs, CommandFactory, FromArgMatches, Parser, Subcommand}
 use mesos_resources::Resources;
 use stout::duration;
 
+pub(crate) use crate::args::device_login::DeviceLogin;
 pub(crate) use crate::args::doctor::{Doctor, EarlierRelease};
 pub(crate) use crate::args::images::{Images, ListImages, PruneImages};
 pub(crate) use crate::args::login::Login;
@@ -114,7 +117,7 @@ pub(crate) enum Command {
     Security(security::Security),
     /// Log in with an OpenID Connect provider
     #[command(after_help = examples::security::LOGIN)]
-    Login(DeviceLogin),
+    Login(join::Login),
     /// Store secrets for the tasks of a role
     #[command(subcommand, after_help = examples::security::SECRETS)]
     Secrets(secrets::Secrets),
@@ -200,27 +203,6 @@ pub(crate) struct Master {
     pub(crate) timeout: Duration,
     #[command(flatten)]
     pub(crate) login: Login,
-}
-
-#[derive(Debug, ClapArgs)]
-pub(crate) struct DeviceLogin {
-    /// Issuer URL of the provider. Defaults to that of the last login
-    #[arg(long, value_name = "URL", requires = "client_id")]
-    pub(crate) issuer: Option<String>,
-    /// ID of the provider's client for the cluster, which must be public and allow the device flow
-    #[arg(long, value_name = "ID", requires = "issuer")]
-    pub(crate) client_id: Option<String>,
-    /// Scopes to ask for, separated by spaces
-    #[arg(
-        long,
-        value_name = "SCOPES",
-        default_value = "openid profile email offline_access",
-        requires = "issuer"
-    )]
-    pub(crate) scope: String,
-    /// Delete the stored tokens
-    #[arg(long, conflicts_with = "issuer")]
-    pub(crate) logout: bool,
 }
 
 /// Subcommands of `mesos explain`.

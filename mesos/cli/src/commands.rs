@@ -56,7 +56,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         crate::stored_login::keep_fresh().await;
     }
     match command {
-        Command::Login(args) => login::login(args).await?,
+        Command::Login(args) => login::login(args.provider).await?,
         Command::Run(args) => return run::run(args, directory).await,
         Command::Agents(Agents { change: Some(ChangeAgents::Gone(args)), .. }) => {
             operations::gone(args).await?

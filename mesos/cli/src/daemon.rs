@@ -226,6 +226,7 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     let is_json = flags.logging.is_json();
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
+    mesos_daemon::security::closing::serve(&node)?;
     let components = Components::load(&node, &flags, verbosity).await?;
     findings::log(&node, &flags, Role::Master);
     let mut master = Master::start_with(&node, flags, components)?;
@@ -257,6 +258,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let is_json = flags.logging.is_json();
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
+    mesos_daemon::security::closing::serve(&node)?;
     // Other processes use paths under the work directory, so they must not depend on the current directory.
     flags.work_dir =
         std::path::absolute(&flags.work_dir).context("failed to resolve --work_dir to an absolute path")?;
@@ -290,6 +292,7 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     logging::init(&flags.logging, "mesos-jobs")?;
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
+    mesos_daemon::security::closing::serve(&node)?;
     mesos_daemon::version::serve(&node)?;
     findings::log(&node, &flags, Role::Framework);
     let modules = tokio::select! {

@@ -8,6 +8,7 @@ mod addresses;
 mod agent_recovery;
 mod checks;
 mod clients;
+mod closed;
 mod cluster;
 mod commands;
 mod containers;

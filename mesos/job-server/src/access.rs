@@ -16,6 +16,11 @@ pub(crate) const READONLY: &str = "mesos-jobs-readonly";
 pub(crate) const READWRITE: &str = "mesos-jobs-readwrite";
 pub(crate) const AGENTS: &str = "mesos-jobs-agents";
 
+/// A master relays the requests of its web UI.
+const CLIENT_ROLES: &[Role] = &[Role::Operator, Role::Master];
+pub(crate) const ROLES_BY_REALM: [(&str, &[Role]); 3] =
+    [(READONLY, CLIENT_ROLES), (READWRITE, CLIENT_ROLES), (AGENTS, &[Role::Agent])];
+
 const RESOLVE_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(crate) const VIEW: &[Action] = &[Action::ViewTask];
@@ -28,8 +33,7 @@ pub(crate) fn realms(Flags { access, .. }: &Flags) -> Vec<RealmConfig<'_>> {
         flag,
         authenticators: &access.http_authenticators,
         needs: "credentials",
-        // A master relays the requests of its web UI.
-        roles: &[Role::Operator, Role::Master],
+        roles: CLIENT_ROLES,
     };
     let read = access.authenticate_http_readonly.then(|| config(READONLY, "authenticate_http_readonly"));
     let write = access.authenticate_http_readwrite.then(|| config(READWRITE, "authenticate_http_readwrite"));
@@ -56,9 +60,12 @@ pub(crate) fn guard(
     for realm in realms(flags) {
         authenticators.guard(node, realm)?;
     }
-    let authorizer = access::authorizer(&flags.access, "authorizer", &flags.authorizer, modules.authorizer)?;
+    let authorizer =
+        access::authorizer(node, &flags.access, "authorizer", &flags.authorizer, modules.authorizer)?;
     // The metrics name the jobs of all teams.
-    if flags.access.is_secure() {
+    if flags.access.is_secure()
+        || mesos_daemon::security::gate::Gate::of(node).is_some_and(|it| it.is_active())
+    {
         mesos_daemon::endpoint::guard_metrics(node, &authorizer);
     }
     Ok(authorizer)

@@ -6,6 +6,7 @@ use libprocess::{Failure, Node, NodeBuilder};
 use mesos_api::v1::{FrameworkInfo, Label, Labels};
 use mesos_auth::{Bundle, Credentials, Role};
 use mesos_coordination::{Election, Group, MasterAddress};
+use mesos_daemon::security::gate::Storage;
 use mesos_daemon::security::{DaemonNode, Profile, is_true};
 use mesos_jobs::{FRAMEWORK_LABEL, KILL_PENDING_LABEL};
 use mesos_log::{Log, Network};
@@ -70,6 +71,9 @@ impl Flags {
             has_credentials: true,
             http_credentials: self.credentials.as_deref(),
             realms: access::realms(self),
+            configures_authentication: self.credential.is_some() || self.credentials.is_some(),
+            roles_by_realm: &access::ROLES_BY_REALM,
+            storage: Some(Storage { work_dir: self.work_dir.clone(), state: LOG_DIRECTORY }),
         };
         Ok(node.builder()?.delegate(api::ID).pages_realm(access::READONLY).settings_realm(access::READWRITE))
     }

@@ -17,6 +17,9 @@ pub(crate) const READWRITE: &str = "mesos-master-readwrite";
 /// The realm of the scheduler API.
 pub(crate) const SCHEDULER: &str = "mesos-master-scheduler";
 
+/// The members that may use the scheduler API.
+pub(crate) const SCHEDULER_ROLES: &[Role] = &[Role::Framework, Role::Operator];
+
 /// The flag that names the credentials file.
 const CREDENTIALS: &str = "credentials";
 
@@ -47,7 +50,7 @@ pub(crate) fn realm_configs(flags: &Flags) -> impl Iterator<Item = RealmConfig<'
         flag,
         authenticators,
         needs: CREDENTIALS,
-        roles: if realm == SCHEDULER { &[Role::Framework, Role::Operator] } else { &[Role::Operator] },
+        roles: if realm == SCHEDULER { SCHEDULER_ROLES } else { &[Role::Operator] },
     })
 }
 

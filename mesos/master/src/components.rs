@@ -88,8 +88,13 @@ impl Components {
     ) -> Result<Self, StartError> {
         let failed = |source| StartError::Spawn { address: node.address(), source };
         let authenticator = crate::access::guard(node, flags, &modules)?;
-        let authorizer =
-            access::authorizer(&flags.access, "authorizers", &flags.authorizers, modules.access.authorizer)?;
+        let authorizer = access::authorizer(
+            node,
+            &flags.access,
+            "authorizers",
+            &flags.authorizers,
+            modules.access.authorizer,
+        )?;
         let allocator = allocator(&flags.allocator, modules.allocator)?;
         endpoint::guard_metrics(node, &authorizer);
         version::serve(node).map_err(failed)?;

@@ -23,6 +23,9 @@ fn socket_addresses(list: &Vec<String>) -> Result<(), String> {
     }
 }
 
+/// The directory of the registry's replicated log, in the work directory.
+pub(crate) const LOG_DIRECTORY: &str = "replicated_log";
+
 stout::flags! {
     /// The master's configuration.
     pub struct Flags {
@@ -292,7 +295,7 @@ impl Flags {
     /// Returns the directory of the registry's replicated log, or `None` for an in-memory registry.
     pub(crate) fn log_directory(&self) -> Option<PathBuf> {
         let directory = self.work_dir.as_ref().filter(|_| self.registry.as_deref() != Some("in_memory"));
-        directory.map(|directory| directory.join("replicated_log"))
+        directory.map(|directory| directory.join(LOG_DIRECTORY))
     }
 
     /// Checks that the flags required for a persistent registry are set.

@@ -145,7 +145,7 @@ impl Master {
             drain_lock: Default::default(),
             client: match node.tls() {
                 Some(tls) => Client::builder().tls(tls).build(),
-                None => Client::new(),
+                None => mesos_daemon::security::client_of(node),
             },
             metrics: Metrics::default(),
             history: None,

@@ -101,8 +101,8 @@ async fn subscribe(incoming: Incoming) -> Result<Response, Rejection> {
         (master.subscribe_operator(content_type, visibility), Arc::clone(&master.authorizer))
     });
     let (response, authorizer) = subscribed.await?;
-    // Only the secure profile's ACLs change while the master runs.
-    if incoming.view.identity.flags.access.is_secure() {
+    // Only an authority's ACLs change while the master runs.
+    if incoming.request.principal.is_some() && mesos_daemon::security::is_guarded(incoming.master.node()) {
         let subject = gate::subject(&incoming.request);
         permission::watch(incoming.master.node(), &response, move || {
             let (now, granted) = (Approvers::ask(&*authorizer, &subject, VIEW), granted.clone());

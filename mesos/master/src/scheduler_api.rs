@@ -31,7 +31,7 @@ pub(crate) const STREAM_ID: &str = "Mesos-Stream-Id";
 pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     // Decode outside the master actor to avoid delaying its other work. A decoding error is reported only
     // after the leadership checks.
-    let call = read(&request);
+    let call = read(master.node(), &request);
     let warning = call
         .as_ref()
         .ok()
@@ -76,9 +76,13 @@ enum Outcome {
     Pending(Future<Result<(), OperatorError>>),
 }
 
-fn read(request: &Request) -> Result<Call, Rejection> {
+fn read(node: &libprocess::Node, request: &Request) -> Result<Call, Rejection> {
     let mut call = mesos_daemon::media::decode_call(request)?;
-    record_groups(&mesos_auth::subject_of(request.principal.as_ref()), &mut call);
+    let subject = match &request.principal {
+        Some(principal) => mesos_auth::subject_of(Some(principal)),
+        None => crate::security::anonymous_scheduler(node),
+    };
+    record_groups(&subject, &mut call);
     validation::call::call(&call, principal(request))
         .map_err(|error| Response::bad_request(format!("Failed to validate scheduler::Call: {error}")))?;
     Ok(call)
@@ -150,7 +154,7 @@ impl MasterProcess {
                 master.peers.forget_released(|it| master.cluster.is_registering(it));
             }
         });
-        if self.identity.flags.access.is_secure() {
+        if principal.is_some() && mesos_daemon::security::is_guarded(cx.node()) {
             let master = cx.pid();
             permission::watch(cx.node(), &response, move || may_stay_subscribed(master.clone(), connection));
         }

@@ -1,12 +1,15 @@
-//! The master's part of the secure profile.
+//! The master's part of the profiles.
 
 use libprocess::{Node, NodeBuilder, Upid};
+use mesos_access::Subject;
 use mesos_auth::{Bundle, Role};
 use mesos_daemon::security::Transport;
+use mesos_daemon::security::gate::{Gate, Storage};
 use mesos_daemon::security::{DaemonNode, Profile, covers};
 use stout::flags::Presets;
 use tracing::warn;
 
+use crate::flags::LOG_DIRECTORY;
 use crate::{Flags, access};
 
 impl Flags {
@@ -39,18 +42,29 @@ impl Flags {
     ///
     /// Fails if a flag, variable or file is invalid.
     pub fn node_with(&self, transport: Transport) -> std::io::Result<NodeBuilder> {
+        let has_credentials = self.credentials.is_some() || self.authenticators != access::CRAM_MD5;
         let node = DaemonNode {
             transport,
             role: Role::Master,
             network: &self.network,
             port: self.port,
             access: &self.access,
-            has_credentials: self.credentials.is_some() || self.authenticators != access::CRAM_MD5,
+            has_credentials,
             http_credentials: self.credentials.as_deref(),
             realms: access::realm_configs(self).collect(),
+            configures_authentication: has_credentials
+                || self.authenticate_agents
+                || self.authenticate_frameworks,
+            roles_by_realm: &[(access::SCHEDULER, access::SCHEDULER_ROLES)],
+            storage: self.work_dir.clone().map(|work_dir| Storage { work_dir, state: LOG_DIRECTORY }),
         };
         node.builder().map(access::prepare)
     }
+}
+
+/// Returns the subject of a scheduler that has been admitted without a principal.
+pub(crate) fn anonymous_scheduler(node: &Node) -> Subject {
+    if Gate::of(node).is_some_and(|gate| gate.is_active()) { Subject::owner() } else { Subject::unknown() }
 }
 
 /// Returns whether an agent has a certificate, and that lacks its hostname.

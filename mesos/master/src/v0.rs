@@ -217,9 +217,14 @@ impl MasterProcess {
         recovered
     }
 
+    fn subject_of_driver(&self, node: &libprocess::Node, driver: &Upid) -> mesos_access::Subject {
+        let principal = self.clients.principal(node, driver);
+        principal.map_or_else(|| crate::security::anonymous_scheduler(node), mesos_access::Subject::named)
+    }
+
     /// Handles a call from a driver.
     fn receive(&mut self, cx: &mut Context<Self>, from: &Upid, mut call: Call) {
-        crate::scheduler_api::record_groups(&mesos_access::Subject::unknown(), &mut call);
+        crate::scheduler_api::record_groups(&self.subject_of_driver(cx.node(), from), &mut call);
         if let Err(error) = validation::call::call(&call, None) {
             warn!(%from, %error, "dropping invalid scheduler call");
             return;
@@ -284,7 +289,11 @@ impl MasterProcess {
             let (connection, pid) = (master.peers.of_process(&driver), driver.to_string());
             let peer = SchedulerPeer::Pid { connection, pid };
             let mut subscribe = Box::new(subscribe);
-            mesos_access::Subject::unknown().record_groups(&mut subscribe.framework_info);
+            if mesos_daemon::security::is_guarded(cx.node()) && subscribe.framework_info.principal.is_none() {
+                // A member's framework without a principal would pass for an owner's.
+                subscribe.framework_info.principal.clone_from(&principal);
+            }
+            master.subject_of_driver(cx.node(), &driver).record_groups(&mut subscribe.framework_info);
             let subscribe = Subscribe { peer, principal, subscribe, force };
             master.step(cx, Input::Subscribe(subscribe));
         });

@@ -10,6 +10,7 @@ use libprocess::http::{
 use libprocess::{Node, Pid};
 use mesos_access::Subject;
 use mesos_daemon::requests::encode;
+use mesos_daemon::security::is_guarded;
 use mesos_daemon::webui;
 use stout::error::chain;
 
@@ -73,10 +74,8 @@ pub(crate) async fn proxy(master: Pid<MasterProcess>, request: Request) -> Resul
         Response::not_found().with_text(format!("No agent '{agent}' is registered with this master"))
     })?;
     let url = url(agent_scheme(master.node()), &pid, path, &request);
-    let (client, is_secure) =
-        gate::ask(&master, |master, _cx| (master.client.clone(), master.identity.flags.access.is_secure()))
-            .await?;
-    fetch(master.node(), &client, &url, identity_headers(&request, is_secure)).await
+    let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
+    fetch(master.node(), &client, &url, identity_headers(&request, is_guarded(master.node()))).await
 }
 
 /// Assumes that agents have the same TLS settings as the master, and uses plain HTTP if downgrade is allowed.
@@ -90,10 +89,10 @@ pub(crate) fn agent_url(node: &Node, pid: &str) -> String {
     format!("{}://{address}/{}", agent_scheme(node), encode(id))
 }
 
-/// Returns the headers that identify the client to an agent or a job server. Under the secure profile, the master's certificate
+/// Returns the headers that identify the client to an agent or a job server. A master that is closed or has the secure profile
 /// vouches for the principal, so neither sees a password.
-pub(crate) fn identity_headers(request: &Request, is_secure: bool) -> HeaderMap {
-    if is_secure && request.principal.is_some() {
+pub(crate) fn identity_headers(request: &Request, is_guarded: bool) -> HeaderMap {
+    if is_guarded && request.principal.is_some() {
         return delegation_headers(request);
     }
     let credentials = request.headers.get(header::AUTHORIZATION);

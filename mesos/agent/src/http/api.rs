@@ -45,7 +45,10 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
     validation::call(&call)
         .map_err(|error| Response::bad_request(format!("Failed to validate agent::Call: {error}")))?;
     let has_token = request.principal.as_ref().is_some_and(|it| it.value.is_none());
-    if has_token && view.setup.flags.access.is_secure() && validation::container_id(&call).is_none() {
+    if has_token
+        && mesos_daemon::security::is_guarded(agent.node())
+        && validation::container_id(&call).is_none()
+    {
         return Err(Response::forbidden("A token is valid only for calls on containers"));
     }
     let kind = call.r#type();

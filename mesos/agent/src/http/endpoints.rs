@@ -193,7 +193,7 @@ pub(super) async fn statistics(
     // If the clock has shut down, skip the rate limit.
     let _ = agent.node().clock().sleep(wait).await;
     // In Mesos, the permission for the endpoint covers all containers.
-    let approvers = match view.setup.flags.access.is_secure() {
+    let approvers = match request.principal.is_some() && mesos_daemon::security::is_guarded(agent.node()) {
         true => Some(common::approvers(&view, &request, &[Action::ViewContainer]).await?),
         false => None,
     };

@@ -18,7 +18,8 @@ pub struct Bundle {
 
 impl Bundle {
     pub(crate) const CA: &str = "ca.pem";
-    pub(crate) const CERTIFICATE: &str = "cert.pem";
+    /// The file with the member's certificate.
+    pub const CERTIFICATE: &str = "cert.pem";
     pub(crate) const KEY: &str = "key.pem";
     pub(crate) const REVOKED: &str = "revoked.txt";
     pub(crate) const MASTERS_KEY: &str = "masters.key";

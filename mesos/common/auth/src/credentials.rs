@@ -181,6 +181,12 @@ impl Credentials {
         self.entries.iter().rfind(|entry| entry.principal == principal)
     }
 
+    /// Returns whether a principal has an entry.
+    #[must_use]
+    pub fn knows(&self, principal: &str) -> bool {
+        self.find(principal).is_some()
+    }
+
     /// Returns a principal's entry if the secret matches.
     pub(crate) fn verify_secret(&self, principal: &str, secret: &[u8]) -> Option<&Entry> {
         let given = crypto::sha256(secret);

@@ -10,7 +10,11 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 /// Returns 256 random bits in hexadecimal.
-pub(crate) fn random_secret() -> Result<String, ErrorStack> {
+///
+/// # Errors
+///
+/// Fails if the system provides no random numbers.
+pub fn random_secret() -> Result<String, ErrorStack> {
     let mut bytes = [0; 32];
     openssl::rand::rand_bytes(&mut bytes)?;
     Ok(hex(&bytes))

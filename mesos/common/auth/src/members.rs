@@ -24,6 +24,19 @@ fn text_of<'a>(request: &'a Request, header: &str) -> Option<&'a str> {
     str::from_utf8(request.headers.get(header)?.as_bytes()).ok()
 }
 
+/// Returns the principal for which a request claims to be relayed.
+#[must_use]
+pub fn relayed_principal(request: &Request) -> Option<Principal> {
+    text_of(request, ON_BEHALF_OF).map(|name| with_groups(name.to_owned(), request))
+}
+
+fn with_groups(name: String, request: &Request) -> Principal {
+    let mut principal = Principal::new(name);
+    let groups = text_of(request, ON_BEHALF_OF_GROUPS).map(|list| list.replace('\t', "\n"));
+    principal.claims.extend(groups.map(|groups| (Subject::GROUPS.to_owned(), groups)));
+    principal
+}
+
 /// Authenticates the members that have certain roles.
 #[derive(Debug)]
 pub struct MemberAuthenticator {
@@ -72,12 +85,7 @@ impl Authenticator for MemberAuthenticator {
             Some((Some(role), _)) if !self.roles.contains(&role) => {
                 Authentication::Forbidden(format!("The role '{role}' may not use this endpoint"))
             }
-            Some((Some(Role::Master), name)) => {
-                let mut principal = Principal::new(name);
-                let groups = text_of(request, ON_BEHALF_OF_GROUPS).map(|list| list.replace('\t', "\n"));
-                principal.claims.extend(groups.map(|groups| (Subject::GROUPS.to_owned(), groups)));
-                Authentication::Authenticated(principal)
-            }
+            Some((Some(Role::Master), name)) => Authentication::Authenticated(with_groups(name, request)),
             Some((_, principal)) => Authentication::Authenticated(Principal::new(principal)),
         };
         ready(Ok(outcome)).boxed()

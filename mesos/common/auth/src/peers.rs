@@ -143,8 +143,8 @@ impl AccessPolicy for PeerPolicy {
     }
 }
 
-/// Logs at most one rejection per second, because anyone can cause them.
-fn log_rejection(from: &Upid, name: &str, reason: &str) {
+/// Logs at most one rejected message per second, because anyone can cause them.
+pub fn log_rejection(from: &Upid, name: &str, reason: &str) {
     static LAST: Mutex<Option<Instant>> = Mutex::new(None);
     let mut last = LAST.lock();
     if last.is_none_or(|it| it.elapsed() >= Duration::from_secs(1)) {

@@ -13,6 +13,7 @@ use mesos_auth::{Bundle, MemberAuthenticator, Reloading, Role};
 
 use crate::flags::AccessFlags;
 use crate::requests::Logged;
+use crate::security::gate::{Gate, GateAuthorizer};
 use crate::security::{self, logins::Throttled};
 
 /// Name of the built-in authenticator.
@@ -169,12 +170,27 @@ pub fn credentials(
 }
 
 /// Returns the authorizer: the module selected by `flag`, or otherwise the local authorizer with any
-/// configured ACLs.
+/// configured ACLs. Behind a [`Gate`], members are also subject to the ACLs of their authority.
 ///
 /// # Errors
 ///
 /// Fails if the module is unknown or the ACLs are invalid.
 pub fn authorizer(
+    node: &Node,
+    flags: &AccessFlags,
+    flag: &'static str,
+    name: &str,
+    module: Option<Arc<dyn Authorizer>>,
+) -> Result<Arc<dyn Authorizer>, AccessError> {
+    let is_explicit = module.is_some() || flags.acls.is_some();
+    let configured = configured_authorizer(flags, flag, name, module)?;
+    Ok(match Gate::of(node) {
+        Some(gate) => Arc::new(GateAuthorizer { gate: Arc::clone(gate), configured, is_explicit }),
+        None => configured,
+    })
+}
+
+fn configured_authorizer(
     flags: &AccessFlags,
     flag: &'static str,
     name: &str,
@@ -215,6 +231,9 @@ mod tests {
     fn invalid_acls_are_rejected() {
         let acls = Some(serde_json::json!({ "run_task": [] }).into());
         let flags = AccessFlags { acls, ..AccessFlags::default() };
-        assert!(matches!(authorizer(&flags, "authorizers", LOCAL, None), Err(AccessError::Acls(_))));
+        assert!(matches!(
+            configured_authorizer(&flags, "authorizers", LOCAL, None),
+            Err(AccessError::Acls(_))
+        ));
     }
 }

@@ -9,6 +9,8 @@ use mesos_auth::json::StrictJson;
 use serde::Deserialize;
 use stout::flags::one_of;
 
+use crate::security::gate::Networks;
+
 stout::flags! {
     /// Logging flags.
     pub struct LoggingFlags {
@@ -95,10 +97,15 @@ stout::flags! {
     /// Flags for HTTP authentication and authorization.
     pub struct AccessFlags {
         "Access" {
-            /// Set of defaults: default, which is compatible with Mesos, or secure, which enables TLS,
-            /// authentication, ACLs and task isolation with the files in --security_dir.
-            #[flag(check(one_of(&["default", "secure"])))]
+            /// Who may use the daemon. With default, its owners on this machine and the members that have joined, unless
+            /// its state is from an open cluster. With open, everyone, as in Apache Mesos. With secure, only members,
+            /// over TLS and with stricter isolation.
+            #[flag(check(one_of(&["default", "open", "secure"])))]
             profile: String = String::from("default"),
+
+            /// Comma-separated addresses and subnets from which a closed daemon admits everything without a credential
+            /// or TLS, such as those of existing frameworks.
+            trusted_networks: Networks,
 
             /// Directory for --profile=secure: the one from 'mesos security init', or this node's
             /// subdirectory of it.
@@ -107,12 +114,13 @@ stout::flags! {
             /// Reject messages with a forged sender. Applies if the daemon has credentials.
             authenticate_peers: bool = true,
 
-            /// Comma-separated hostnames that requests may use, as a defense against DNS rebinding. IP
-            /// addresses are always allowed, and * allows all names.
-            allowed_hosts: String = String::from("*"),
+            /// Comma-separated hostnames that requests may use, as a defense against DNS rebinding. IP addresses are
+            /// always allowed, and * allows all names. A closed daemon also allows its own names and those in
+            /// /etc/hosts. If unset, an open daemon allows all names.
+            allowed_hosts: Option<String>,
 
-            /// Allow the jsonp query parameter.
-            allow_jsonp: bool = true,
+            /// Allow the jsonp query parameter. If unset, only an open daemon allows it.
+            allow_jsonp: Option<bool>,
 
             /// Require authentication for read-only HTTP endpoints. The health and version endpoints remain
             /// public.

@@ -1,6 +1,6 @@
 //! Builds a libprocess node from a daemon's network flags.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs, UdpSocket};
 use std::time::Duration;
 
 use libprocess::http::{Limits, Response};
@@ -150,9 +150,18 @@ pub fn default_route_address() -> Option<IpAddr> {
     source_toward(ELSEWHERE)
 }
 
+/// Returns whether an address is a loopback address or the main address of one of this machine's interfaces.
+#[must_use]
+pub fn is_on_this_machine(ip: IpAddr) -> bool {
+    let ip = ip.to_canonical();
+    ip.is_loopback() || source_toward(SocketAddr::new(ip, ELSEWHERE.port())) == Some(ip)
+}
+
 /// Returns the local address of the route to `peer`. Connecting a datagram socket sends nothing.
 fn source_toward(peer: SocketAddr) -> Option<IpAddr> {
-    let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
+    let any: IpAddr =
+        if peer.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    let socket = UdpSocket::bind((any, 0)).ok()?;
     socket.connect(peer).ok()?;
     Some(socket.local_addr().ok()?.ip())
 }

@@ -116,7 +116,7 @@ impl<A: Authenticator> Authenticator for Logged<A> {
     fn authenticate<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>> {
         let log = move |found: &Result<Authentication, Failure>| {
             let status = match found {
-                Ok(Authentication::Authenticated(_)) => return,
+                Ok(Authentication::Authenticated(_) | Authentication::Anonymous) => return,
                 Ok(Authentication::Forbidden(_)) => StatusCode::FORBIDDEN,
                 Ok(Authentication::Throttled(_)) => StatusCode::TOO_MANY_REQUESTS,
                 Ok(_) => StatusCode::UNAUTHORIZED,

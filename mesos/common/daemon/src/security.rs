@@ -1,6 +1,8 @@
-//! The secure profile, and the access policy of a daemon's node.
+//! The profiles, and the access policy of a daemon's node.
 
+pub mod closing;
 pub mod findings;
+pub mod gate;
 pub(crate) mod logins;
 pub mod oidc;
 pub mod permission;
@@ -14,6 +16,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use gate::{Entrance, Gate, Stage, Storage};
 use libprocess::http::{Authenticator, Certificate, Client, CombinedAuthenticator, Request};
 use libprocess::tls::{Settings, Tls};
 use libprocess::{Node, NodeBuilder};
@@ -67,6 +70,12 @@ pub struct DaemonNode<'a> {
     pub http_credentials: Option<&'a Path>,
     /// The realms that require authentication. They reject all requests until the daemon has started.
     pub realms: Vec<RealmConfig<'a>>,
+    /// Whether one of its own flags of Mesos sets up authentication. That replaces the [`Gate`].
+    pub configures_authentication: bool,
+    /// The roles of the members that the gate admits to a realm. Any other realm admits operators.
+    pub roles_by_realm: &'static [(&'static str, &'static [Role])],
+    /// Where it keeps its state, if it has any.
+    pub storage: Option<Storage>,
 }
 
 impl DaemonNode<'_> {
@@ -92,8 +101,10 @@ impl DaemonNode<'_> {
             Transport::Configured => transport(is_secure.then_some(&self.access.security_dir), self.role)?,
         };
         let peers = (is_secure || self.has_credentials && self.access.authenticate_peers).then_some(peers);
+        let gate = self.gate(tls.is_some())?;
+        let authenticators = self.default_authenticators(gate.as_ref()).map_err(io::Error::other)?;
         let policy =
-            DaemonPolicy::new(self.access, peers, self.default_authenticators().map_err(io::Error::other)?);
+            DaemonPolicy::new(self.access, self.network.hostname.as_ref(), gate, peers, authenticators);
         let builder = self.network.node_with(self.port, tls).map_err(io::Error::other)?;
         let builder = if is_secure { builder.duplex().heartbeat_timeout(HEARTBEAT_TIMEOUT) } else { builder };
         let closed = |builder: NodeBuilder, config: &RealmConfig<'_>| {
@@ -102,7 +113,40 @@ impl DaemonNode<'_> {
         Ok(self.realms.iter().fold(builder, closed).access_policy(Arc::new(policy)))
     }
 
-    fn default_authenticators(&self) -> Result<Option<DefaultAuthenticators>, AccessError> {
+    /// Returns the gate, unless the operator has chosen other means of authentication.
+    fn gate(&self, has_tls: bool) -> io::Result<Option<Arc<Gate>>> {
+        let storage = self.storage.as_ref().filter(|_| self.transport == Transport::Configured);
+        if self.access.is_secure() {
+            if !self.access.trusted_networks.is_empty() {
+                return Err(io::Error::other(
+                    "--profile=secure trusts no address: remove --trusted_networks",
+                ));
+            }
+            // Its state must not pass for that of an open cluster if the flag is ever lost.
+            let directory = storage.map(|storage| gate::directory(&storage.work_dir, self.role));
+            return directory.map_or(Ok(()), |directory| Stage::Closed.store(&directory)).map(|()| None);
+        }
+        if !(self.configures_authentication || has_tls || !self.realms.is_empty()) {
+            return Gate::new(self.role, self.access, storage).map(|gate| Some(Arc::new(gate)));
+        }
+        if !self.access.trusted_networks.is_empty() {
+            return Err(io::Error::other(
+                "--trusted_networks has no effect beside credentials, --authenticate_* flags or LIBPROCESS_SSL_ENABLED, \
+                 which alone decide who gets in: remove one or the other",
+            ));
+        }
+        Ok(None)
+    }
+
+    fn default_authenticators(
+        &self,
+        gate: Option<&Arc<Gate>>,
+    ) -> Result<Option<DefaultAuthenticators>, AccessError> {
+        if let Some(gate) = gate {
+            let oidc = oidc::authenticator(self.access)?;
+            let of_roles = |roles| Arc::new(Entrance::new(gate, roles, oidc.as_ref())) as _;
+            return Ok(Some(DefaultAuthenticators::new(self.role, self.roles_by_realm, of_roles)));
+        }
         let path = self
             .http_credentials
             .filter(|_| self.access.is_secure() && self.access.authenticate_http_readonly);
@@ -115,14 +159,15 @@ impl DaemonNode<'_> {
                 Arc::new(MemberAuthenticator { realm, credentials, accepts_certificates: true, roles });
             access::combine(std::iter::once(members).chain(oidc.clone()).collect())
         };
-        let leader = of_roles(&[Role::Operator, Role::Framework, Role::Agent]);
-        // Schedulers use a master's public routes to find the leader.
-        let others = match self.role {
-            Role::Master => of_roles(&[Role::Operator, Role::Framework]),
-            _ => of_roles(&[Role::Operator]),
-        };
-        Ok(Some(DefaultAuthenticators { leader, others }))
+        Ok(Some(DefaultAuthenticators::new(self.role, &[], of_roles)))
     }
+}
+
+/// Returns whether a daemon is closed or has the secure profile. Its principals are then members of an authority, whose
+/// ACLs can change while it runs.
+#[must_use]
+pub fn is_guarded(node: &Node) -> bool {
+    DaemonPolicy::of(node).is_some_and(DaemonPolicy::is_guarded)
 }
 
 /// Returns a node's TLS configuration and peer policy, from its bundle or else from the environment.
@@ -213,7 +258,7 @@ pub fn covers(certificate: &Certificate, host: &str) -> bool {
 /// Returns an HTTP client with a node's certificate, for requests to masters.
 #[must_use]
 pub fn client_of(node: &Node) -> Client {
-    let Some(tls) = node.tls() else { return Client::new() };
+    let Some(tls) = node.tls() else { return Client::builder().access_policy(node.access_policy()).build() };
     let masters = node.access_policy().and_then(|policy| policy.trusted_servers());
     Client::builder().tls(tls).trust_servers(masters).build()
 }

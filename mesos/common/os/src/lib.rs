@@ -22,6 +22,19 @@ pub struct Space {
     pub free: u64,
 }
 
+/// Where a socket is, as seen from this process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// It is in no container that this process is not in as well.
+    Outside,
+    /// It is in these containers, named by their cgroups, the outermost first.
+    Containers(Vec<String>),
+    /// This process lacks the privileges to tell.
+    Hidden,
+    /// No process or cgroup in view has it.
+    Unknown,
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -82,6 +82,15 @@ impl Cgroup {
         }
     }
 
+    /// Marks the cgroup as a container's, so that no daemon takes its processes for those of its owner.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the cgroup does not exist.
+    pub fn mark_as_container(&self) -> Result<(), KernelError> {
+        mesos_os::mark_container(&self.path).map_err(KernelError::at("mark cgroup", &self.path))
+    }
+
     /// Like [`create`](Self::create), for a cgroup that must accept children. An earlier process may have left it
     /// behind, so its existence does not show that.
     ///

@@ -19,6 +19,24 @@ impl Subject {
     /// members. In a `FrameworkInfo`, the master keeps the groups of the scheduler in a label with this key.
     pub const GROUPS: &str = "mesos.groups";
 
+    /// The group of a framework that a closed master has admitted without a credential. Its principal is only a label.
+    const OWNERS: &str = "mesos:owners";
+
+    /// Returns the subject of a scheduler that has been admitted as an owner of the cluster.
+    #[must_use]
+    pub fn owner() -> Subject {
+        Subject {
+            principal: None,
+            claims: BTreeMap::from([(Self::GROUPS.to_owned(), Self::OWNERS.to_owned())]),
+        }
+    }
+
+    /// Returns whether this is the subject of a framework that has been admitted as an owner of the cluster.
+    #[must_use]
+    pub fn is_owner(&self) -> bool {
+        self.groups().any(|group| group == Self::OWNERS)
+    }
+
     /// Returns the subject on whose behalf a framework acts.
     #[must_use]
     pub fn of_framework(info: &FrameworkInfo) -> Subject {
@@ -34,7 +52,10 @@ impl Subject {
         if let Some(labels) = &mut info.labels {
             labels.labels.retain(|label| label.key != Self::GROUPS);
         }
-        if let Some(groups) = self.claims.get(Self::GROUPS) {
+        // Groups matter only beside a principal.
+        if let Some(groups) = self.claims.get(Self::GROUPS)
+            && (self.principal.is_some() || info.principal.is_some())
+        {
             let label = Label { key: Self::GROUPS.to_owned(), value: Some(groups.clone()) };
             info.labels.get_or_insert_default().labels.push(label);
         }

@@ -32,7 +32,7 @@ pub(super) struct Server {
     pub(super) address: SocketAddr,
     pub(super) trust: Trust,
     scheme: &'static str,
-    is_secure: bool,
+    is_guarded: bool,
 }
 
 impl Server {
@@ -44,7 +44,7 @@ impl Server {
     pub(super) fn credentials(&self, request: &Request) -> HeaderMap {
         match self.trust {
             Trust::Presumed => HeaderMap::new(),
-            Trust::Verified => identity_headers(request, self.is_secure),
+            Trust::Verified => identity_headers(request, self.is_guarded),
         }
     }
 }
@@ -62,8 +62,8 @@ pub(super) fn trusted(node: &Node, view: &View, visibility: &Visibility) -> Vec<
         let scheme =
             if node.tls().is_some_and(|tls| !tls.settings().support_downgrade) { "https" } else { scheme };
         if servers.iter().all(|server| server.address != address) {
-            let is_secure = view.identity.flags.access.is_secure();
-            servers.push(Server { framework: framework.id.clone(), address, trust, scheme, is_secure });
+            let is_guarded = mesos_daemon::security::is_guarded(node);
+            servers.push(Server { framework: framework.id.clone(), address, trust, scheme, is_guarded });
         }
     }
     servers

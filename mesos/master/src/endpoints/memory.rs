@@ -61,7 +61,7 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let requests = requests_of(framework, request.query.get("prefix").unwrap_or_default(), &visibility);
 
     let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
-    let headers = identity_headers(&request, view.identity.flags.access.is_secure());
+    let headers = identity_headers(&request, mesos_daemon::security::is_guarded(master.node()));
     let mut queries = Vec::new();
     for (agent, requested) in requests {
         let Some(agent) = view.snapshot.agent(&agent) else { continue };

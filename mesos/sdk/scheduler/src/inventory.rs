@@ -132,7 +132,11 @@ fn fetch(reader: &Reader<'_>, target: String) -> Future<Result<Bytes, Error>> {
         Err(problem) => return Future::ready(Err(Error::Unavailable(problem))),
     }
     let mut request = Request {
-        client: http::Client::builder().tls_from_environment().trust_servers(trusted_servers).build(),
+        client: http::Client::builder()
+            .tls_from_environment()
+            .trust_servers(trusted_servers)
+            .access_policy(node.access_policy())
+            .build(),
         uses_address: trusted_servers.is_some(),
         headers,
         target,

@@ -36,7 +36,11 @@ pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Run
         master: None,
         config,
         scheduler,
-        client: Client::builder().tls_from_environment().trust_servers(trusted_servers).build(),
+        client: Client::builder()
+            .tls_from_environment()
+            .trust_servers(trusted_servers)
+            .access_policy(node.access_policy())
+            .build(),
         trusts_any_address: trusted_servers.is_some(),
         redirects: 0,
         link: Link::Down,

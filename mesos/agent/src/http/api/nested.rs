@@ -12,6 +12,7 @@ use mesos_api::v1::agent::response::{self, WaitContainer, WaitNestedContainer};
 use mesos_api::v1::agent::{Call, Response as Message};
 use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskResourceLimitation};
 use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Signal, Termination};
+use mesos_daemon::security::is_guarded;
 use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
 use mesos_task_options::CONTAINER_FAILURE_HEADER;
@@ -112,7 +113,7 @@ pub(super) fn permission_test(
     id: &ContainerId,
 ) -> Option<impl Fn() -> BoxFuture<'static, bool> + Send + use<>> {
     let subject = common::subject(&incoming.request);
-    if subject.principal.is_none() || !incoming.view.setup.flags.access.is_secure() {
+    if subject.principal.is_none() || !is_guarded(incoming.agent.node()) {
         return None;
     }
     let (authorizer, object) = (Arc::clone(&incoming.view.setup.authorizer), object(incoming, id));
@@ -140,7 +141,8 @@ pub(super) async fn prepare(
         // The user of the parent was authorized for the same framework. A resource provider has no framework.
         true => config.command.user.as_deref().filter(|_| owner.is_some()),
         false => {
-            config.command.user.as_deref().or(user.as_deref()).filter(|_| view.setup.flags.access.is_secure())
+            let is_member = incoming.request.principal.is_some() && is_guarded(incoming.agent.node());
+            config.command.user.as_deref().or(user.as_deref()).filter(|_| is_member)
         }
     };
     if let Some(user) = checked {

@@ -75,7 +75,7 @@ impl Lookup {
         let trusted = node.access_policy().and_then(|policy| policy.trusted_servers());
         let client = Client::builder().connect_timeout(CONNECT_TIMEOUT).trust_servers(trusted);
         let (client, schemes): (_, &[&str]) = match node.tls() {
-            None => (client, &["http"]),
+            None => (client.access_policy(node.access_policy()), &["http"]),
             Some(tls) if tls.settings().support_downgrade => (client.tls(tls), &["https", "http"]),
             Some(tls) => (client.tls(tls), &["https"]),
         };

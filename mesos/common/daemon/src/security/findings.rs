@@ -87,7 +87,7 @@ const COMMON: &[Check] = &[
         "run 'mesos security delegate', or 'mesos security rotate' and copy the directory; for the CA, see 'replace-ca'",
     ),
     (
-        |it| it.flags.contains_key("profile") && !it.lists("allowed_hosts", "*"),
+        |it| it.flags.contains_key("allowed_hosts") && !it.lists("allowed_hosts", "*"),
         "hosts",
         "a website can reach the daemon by DNS rebinding",
         "set --allowed_hosts",
@@ -249,6 +249,9 @@ fn allows_root(acls: &Acls) -> bool {
 
 /// Logs the weaknesses of a daemon that is starting. On loopback, only the limit of peer authentication matters.
 pub fn log(node: &Node, flags: &impl Flags, role: Role) {
+    if super::gate::Gate::of(node).is_some_and(|gate| gate.is_closed()) {
+        return;
+    }
     let daemon = Daemon {
         flags: super::effective_flags(flags),
         accepts_plaintext: node.tls().is_none_or(|tls| tls.settings().support_downgrade),

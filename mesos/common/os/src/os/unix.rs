@@ -1,5 +1,6 @@
 //! Linux.
 
+mod peer;
 mod process_list;
 
 use std::fs::{self, DirBuilder, File, Metadata, Permissions};
@@ -15,6 +16,7 @@ use nix::sys::stat::{UtimensatFlags, utimensat};
 use nix::sys::time::TimeSpec;
 use nix::unistd::{User, geteuid};
 
+pub use peer::{LocalPeer, is_in_container, mark_container, owns_every_daemon};
 pub use process_list::ProcessList;
 
 use crate::Space;
@@ -106,6 +108,13 @@ pub fn own_executable() -> PathBuf {
 /// Returns the host's name.
 pub fn hostname() -> Option<String> {
     nix::unistd::gethostname().ok()?.into_string().ok().filter(|name| !name.is_empty())
+}
+
+/// Returns the host names that this machine's administrator has defined, which no name server can redirect.
+pub fn static_host_names() -> Vec<String> {
+    let text = fs::read_to_string("/etc/hosts").unwrap_or_default();
+    let entries = text.lines().map(|line| line.split('#').next().unwrap_or_default());
+    entries.flat_map(|entry| entry.split_whitespace().skip(1)).map(str::to_owned).collect()
 }
 
 /// Returns the name of the effective user, or the UID if it has no name.

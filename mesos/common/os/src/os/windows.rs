@@ -4,6 +4,8 @@
 
 #![allow(missing_docs)]
 
+mod peer;
+
 use std::fs::{self, File, Metadata};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,6 +13,7 @@ use std::path::{Path, PathBuf};
 pub use mesos_windows::command::shell;
 pub use mesos_windows::fs::{canonicalize, file_index, link as symlink, set_modified};
 use mesos_windows::host;
+pub use peer::{LocalPeer, owns_every_daemon};
 
 use crate::{ExitStatus, Signal, Space};
 
@@ -93,6 +96,10 @@ pub fn own_executable() -> PathBuf {
 
 pub fn hostname() -> Option<String> {
     host::name().ok()
+}
+
+pub fn static_host_names() -> Vec<String> {
+    Vec::new()
 }
 
 pub fn user_name() -> String {

@@ -53,6 +53,7 @@ impl LinuxLauncher {
 
     pub(crate) fn prepare(cgroup: Cgroup, info: &mut LaunchInfo) -> Result<(), KernelError> {
         cgroup.create()?;
+        cgroup.mark_as_container()?;
         info.join(&cgroup)?;
         info.launcher = Some(cgroup);
         Ok(())

@@ -1,0 +1,1 @@
+//! An upgraded cluster stays open until `mesos security close`.

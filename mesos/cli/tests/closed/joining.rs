@@ -1,0 +1,1 @@
+//! Daemons join with a token.

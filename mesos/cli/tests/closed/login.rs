@@ -1,0 +1,1 @@
+//! Operators and frameworks join with a token.

@@ -1,0 +1,118 @@
+//! Who is at the other end of a TCP connection within this machine.
+//!
+//! The kernel knows the user of each socket. Whether that socket belongs to a container follows from its cgroup.
+
+mod cgroups;
+mod holder;
+mod table;
+
+use std::ffi::CString;
+use std::net::SocketAddr;
+use std::sync::OnceLock;
+
+pub use cgroups::{is_in_container, mark_container};
+use nix::unistd::{Group, Uid, User, geteuid, getgrouplist};
+
+use crate::Place;
+
+/// The group whose members count as owners of a daemon that runs as root.
+const OWNERS: &str = "mesos";
+
+/// An open socket in this process's network namespace.
+#[derive(Debug)]
+pub struct LocalPeer {
+    socket: table::Socket,
+    holder: OnceLock<holder::Holder>,
+}
+
+impl LocalPeer {
+    /// Returns the socket at `peer` that is connected to `local`, unless it is elsewhere or has been closed.
+    #[must_use]
+    pub fn connected(local: SocketAddr, peer: SocketAddr) -> Option<Self> {
+        table::find(peer, Some(local)).map(|socket| Self { socket, holder: OnceLock::new() })
+    }
+
+    /// Returns the socket that listens on `address`, which must be one of this machine.
+    #[must_use]
+    pub fn listening(address: SocketAddr) -> Option<Self> {
+        table::find(address, None).map(|socket| Self { socket, holder: OnceLock::new() })
+    }
+
+    /// Returns the ID of the user who has created the socket.
+    #[must_use]
+    pub fn user(&self) -> u32 {
+        self.socket.user
+    }
+
+    /// Returns a process that has the socket open. This may read all of `/proc`.
+    #[must_use]
+    pub fn process(&self) -> Option<u32> {
+        match self.holder() {
+            holder::Holder::Process(pid) => Some(pid),
+            holder::Holder::Hidden | holder::Holder::Missing => None,
+        }
+    }
+
+    /// Returns where the socket is. This may read all of `/proc`.
+    #[must_use]
+    pub fn place(&self) -> Place {
+        cgroups::place(self.socket.cgroup, || self.holder())
+    }
+
+    /// Returns whether the socket is an owner's: one of this process's user, of root or, if this process runs as root,
+    /// of a member of the group `mesos`, outside containers. This may read all of `/proc`, and the user database.
+    #[must_use]
+    pub fn is_owner(&self) -> bool {
+        let (own, user) = (geteuid(), Uid::from_raw(self.user()));
+        (user == own || user.is_root() || own.is_root() && is_in_owners_group(user))
+            && matches!(self.place(), Place::Outside | Place::Hidden)
+    }
+
+    fn holder(&self) -> holder::Holder {
+        *self.holder.get_or_init(|| holder::find(self.socket.inode))
+    }
+}
+
+/// Returns whether every daemon on this machine takes this process for its owner.
+#[must_use]
+pub fn owns_every_daemon() -> bool {
+    static OWNS: OnceLock<bool> = OnceLock::new();
+    *OWNS.get_or_init(|| geteuid().is_root() && !is_in_container())
+}
+
+fn is_in_owners_group(user: Uid) -> bool {
+    let groups = || {
+        let user = User::from_uid(user).ok()??;
+        getgrouplist(&CString::new(user.name).ok()?, user.gid).ok()
+    };
+    let owners = Group::from_name(OWNERS).ok().flatten();
+    owners.is_some_and(|owners| groups().is_some_and(|groups| groups.contains(&owners.gid)))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::{TcpListener, TcpStream};
+
+    use super::*;
+
+    #[test]
+    fn own_connection_is_an_owners_until_it_is_closed() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let client = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let (server, peer) = listener.accept().unwrap();
+        let local = server.local_addr().unwrap();
+        let found = LocalPeer::connected(local, peer).unwrap();
+        assert_eq!((found.user(), found.process()), (geteuid().as_raw(), Some(std::process::id())));
+        assert!(found.is_owner());
+        drop(client);
+        assert!(LocalPeer::connected(local, peer).is_none());
+    }
+
+    #[test]
+    fn listener_is_not_taken_for_the_other_end_of_a_connection() {
+        let listener = TcpListener::bind("0.0.0.0:0").unwrap();
+        let address = SocketAddr::from(([127, 0, 0, 1], listener.local_addr().unwrap().port()));
+        assert!(LocalPeer::listening(address).is_some_and(|found| found.is_owner()));
+        assert!(LocalPeer::connected(([127, 0, 0, 1], 9).into(), address).is_none());
+    }
+}
