@@ -103,7 +103,7 @@ pub use client::{Client, ClientBuilder, ClientError, ClientResponse, Connection}
 pub use files::files;
 pub use hyper::header;
 pub use hyper::{HeaderMap, Method, StatusCode};
-pub use inbound::Inbound;
+pub use inbound::{Inbound, PeerProcess};
 pub use libprocess_stout::recordio;
 #[cfg(feature = "remote")]
 pub(crate) use messages::duplex::{CONTROL_ID, DuplexService, DuplexSink, DuplexStream};
@@ -111,7 +111,7 @@ pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
 pub(crate) use messages::message::{OptionalHeaders, append_message, encode_with, message_bytes};
 pub use operation::Operation;
-pub use policy::{AccessPolicy, Certificate, MessageOrigin, Reach, UnreachableCallback, Verdict};
+pub use policy::{AccessPolicy, Certificate, MessageOrigin, NODE_HEADER, Reach, UnreachableCallback, Verdict};
 pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};
 pub use route::Route;

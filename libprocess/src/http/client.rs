@@ -7,6 +7,7 @@ mod response;
 #[cfg_attr(not(feature = "tls"), path = "client/plain.rs")]
 mod secure;
 
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,13 +16,15 @@ pub use connection::Connection;
 use connector::Connector;
 pub use error::ClientError;
 use futures::future::BoxFuture;
+use hyper::header::{AUTHORIZATION, HeaderValue};
 use hyper::{HeaderMap, Method, Uri};
 use hyper_util::client::legacy;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
+use parking_lot::Mutex;
 pub use response::ClientResponse;
 use secure::Trust;
 
-use super::Body;
+use super::{AccessPolicy, Body, NODE_HEADER};
 use crate::trace;
 
 /// An HTTP/1.1 client for `http` and `https` URLs, with a connection pool.
@@ -42,8 +45,10 @@ use crate::trace;
 /// ```
 #[derive(Clone)]
 pub struct Client {
-    pool: legacy::Client<Connector, Body>,
+    /// The pool, and the policy's generation when it was made.
+    pool: Arc<Mutex<(u64, Pool)>>,
     connector: Connector,
+    policy: Option<Arc<dyn AccessPolicy>>,
 }
 
 /// A builder that configures a [`Client`].
@@ -78,11 +83,18 @@ impl ClientBuilder {
 
     /// Builds the client.
     pub fn build(self) -> Client {
+        let policy = self.trust.policy().cloned();
         let connector = Connector::new(self.connect_timeout, self.trust, self.unix_socket);
-        let mut builder = legacy::Client::builder(TokioExecutor::new());
-        builder.pool_timer(TokioTimer::new()).timer(TokioTimer::new());
-        Client { pool: builder.build(connector.clone()), connector }
+        Client { pool: Arc::new(Mutex::new((0, new_pool(&connector)))), connector, policy }
     }
+}
+
+type Pool = legacy::Client<Connector, Body>;
+
+fn new_pool(connector: &Connector) -> Pool {
+    let mut builder = legacy::Client::builder(TokioExecutor::new());
+    builder.pool_timer(TokioTimer::new()).timer(TokioTimer::new());
+    builder.build(connector.clone())
 }
 
 impl Default for Client {
@@ -129,13 +141,17 @@ impl Client {
         &'a self,
         method: Method,
         url: &'a str,
-        headers: HeaderMap,
+        mut headers: HeaderMap,
         body: Body,
     ) -> BoxFuture<'a, Result<ClientResponse, ClientError>> {
         Box::pin(async move {
             let uri = parse(url)?;
-            let request = assemble(method.clone(), uri, headers, body);
-            match self.pool.request(request).await {
+            if self.policy.is_some() {
+                headers.insert(NODE_HEADER, HeaderValue::from_static("1"));
+            }
+            let authorization = self.authorization(&uri);
+            let request = assemble(method.clone(), uri, headers, authorization, body);
+            match self.pool().request(request).await {
                 Ok(response) => Ok(ClientResponse::new(response, method, url)),
                 Err(error) if error.is_connect() => Err(ClientError::connect(url, error)),
                 Err(error) => Err(ClientError::request(&method, url, error)),
@@ -150,7 +166,26 @@ impl Client {
     /// Returns a [`ClientError`] if the URL is not an absolute `http` or `https` URL, or the server is
     /// unreachable.
     pub async fn connect(&self, url: &str) -> Result<Connection, ClientError> {
-        Connection::open(self.connector.clone(), parse(url)?, url).await
+        let uri = parse(url)?;
+        Connection::open(self.connector.clone(), self.authorization(&uri), uri, url).await
+    }
+
+    fn pool(&self) -> Pool {
+        let generation = self.policy.as_ref().map_or(0, |policy| policy.generation());
+        let mut pool = self.pool.lock();
+        if pool.0 != generation {
+            *pool = (generation, new_pool(&self.connector));
+        }
+        pool.1.clone()
+    }
+
+    fn authorization(&self, uri: &Uri) -> Option<HeaderValue> {
+        let policy = self.policy.as_ref()?;
+        let ip = match uri.host()? {
+            "localhost" => Ipv4Addr::LOCALHOST.into(),
+            host => host.trim_matches(['[', ']']).parse().ok()?,
+        };
+        policy.authorization(SocketAddr::new(ip, uri.port_u16()?))
     }
 }
 
@@ -169,7 +204,17 @@ pub(super) fn parse(url: &str) -> Result<Uri, ClientError> {
     }
 }
 
-fn assemble(method: Method, uri: Uri, headers: HeaderMap, body: Body) -> hyper::Request<Body> {
+/// `authorization` applies unless the headers have one.
+fn assemble(
+    method: Method,
+    uri: Uri,
+    mut headers: HeaderMap,
+    authorization: Option<HeaderValue>,
+    body: Body,
+) -> hyper::Request<Body> {
+    if let Some(authorization) = authorization {
+        headers.entry(AUTHORIZATION).or_insert(authorization);
+    }
     let mut request = hyper::Request::new(body);
     *request.method_mut() = method;
     *request.uri_mut() = uri;

@@ -4,6 +4,7 @@ use std::any::Any;
 use std::fmt;
 use std::net::SocketAddr;
 use std::sync::OnceLock;
+use std::time::Instant;
 
 /// The headers in which a proxy names the client that it acts for, besides those with the prefix.
 const FORWARDING_HEADERS: [&str; 3] = ["forwarded", "via", "x-real-ip"];
@@ -18,14 +19,27 @@ pub struct Inbound {
     pub local: Option<SocketAddr>,
     /// Whether it uses TLS.
     pub is_encrypted: bool,
+    /// The process that has connected. It is `None` unless the connection is over a Unix domain socket.
+    pub process: Option<PeerProcess>,
     note: OnceLock<Box<dyn Any + Send + Sync>>,
+}
+
+/// The process that has connected to a Unix domain socket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PeerProcess {
+    /// Its ID, which another process can get once it has exited.
+    pub id: u32,
+    /// The ID of its effective user.
+    pub user: u32,
+    /// When the connection was accepted. A process that has started later is another one.
+    pub accepted: Instant,
 }
 
 impl Inbound {
     /// Describes a connection.
     #[must_use]
     pub fn new(peer: SocketAddr, local: Option<SocketAddr>, is_encrypted: bool) -> Self {
-        Self { peer, local, is_encrypted, note: OnceLock::new() }
+        Self { peer, local, is_encrypted, process: None, note: OnceLock::new() }
     }
 
     /// Returns a value that lasts as long as the connection, and that the first call makes. An

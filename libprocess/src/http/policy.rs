@@ -6,6 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use hyper::header::HeaderValue;
 
 use super::{Authenticator, Inbound, Request, Response};
 use crate::Upid;
@@ -19,6 +20,12 @@ pub trait AccessPolicy: Any + fmt::Debug + Send + Sync {
     /// Returns the token that accompanies messages to a node, in the `Libprocess-Token` header. It must be
     /// printable ASCII without spaces.
     fn token(&self, _to: SocketAddr) -> Option<String> {
+        None
+    }
+
+    /// Returns the `Authorization` header for the requests to a node that have none. It applies to a client with this
+    /// policy, and to URLs with an IP address or `localhost`.
+    fn authorization(&self, _to: SocketAddr) -> Option<HeaderValue> {
         None
     }
 
@@ -80,7 +87,15 @@ pub trait AccessPolicy: Any + fmt::Debug + Send + Sync {
     fn reach(&self, _to: SocketAddr) -> Reach {
         Reach::Plain
     }
+
+    /// Returns a number that the policy changes to make the clients that use it give up their pooled connections.
+    fn generation(&self) -> u64 {
+        0
+    }
 }
+
+/// The header with which a client that has a node's policy marks its requests. It proves nothing.
+pub const NODE_HEADER: &str = "libprocess-node";
 
 /// How a connection is opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,9 +12,18 @@ use tracing::warn;
 use super::server::connection::{Server, serve_connection};
 use super::server::peer::Transport;
 use super::server::{ACCEPT_RETRY_WAIT, log_panic};
-use super::{Admission, Delivery, Incoming, Limits, Reply, Request, Response, Service};
+use super::{Admission, Delivery, Inbound, Incoming, Limits, PeerProcess, Reply, Request, Response, Service};
 
 impl Transport for UnixStream {
+    fn describe(&self, peer: SocketAddr) -> Inbound {
+        let mut inbound = Inbound::new(peer, None, false);
+        inbound.process = self.peer_cred().ok().and_then(|credentials| {
+            let id = credentials.pid()?.try_into().ok()?;
+            Some(PeerProcess { id, user: credentials.uid(), accepted: tokio::time::Instant::now().into_std() })
+        });
+        inbound
+    }
+
     fn reset(&self) {}
 
     fn poll_first_byte(&self, context: &mut Context<'_>) -> Poll<()> {

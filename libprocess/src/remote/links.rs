@@ -77,6 +77,7 @@ impl Sockets {
         let connection = peers.next();
         let Some(peer) = peers.by_address.get_mut(&address) else { return };
         if !peers.closed && peer.stage != super::peer::Stage::Aborted {
+            peer.set_token(self.token(address));
             self.runtime.spawn(self.connection(address, connection, peer).run());
         }
     }

@@ -143,6 +143,11 @@ impl Peer {
         Self { queue: Queue::counted(pending_bytes), token: token.map(Arc::from), ..Self::default() }
     }
 
+    /// Replaces the token of the messages that are not queued yet.
+    pub(super) fn set_token(&mut self, token: Option<String>) {
+        self.token = token.map(Arc::from);
+    }
+
     /// Switches to a new connection. Its task must hold the returned sender.
     pub(super) fn connect(&mut self, connection: u64) -> (Option<Predecessor>, oneshot::Sender<()>) {
         let (ends, ended) = oneshot::channel();

@@ -19,6 +19,14 @@ impl Node {
         connected.unwrap_or_else(|| Future::failed("this node cannot open another connection"))
     }
 
+    /// Replaces the connection to the node at `address`, if there is one, as [`Context::relink`](crate::Context::relink)
+    /// does. The new one follows the current decisions of the [access policy](crate::http::AccessPolicy).
+    pub fn reconnect(&self, address: SocketAddr) {
+        if address != self.address() {
+            self.remote().reconnect(address);
+        }
+    }
+
     /// Tests whether the node at `address` accepts a new TCP connection within `timeout` of real time. The
     /// connection that carries messages is not affected.
     ///

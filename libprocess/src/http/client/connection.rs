@@ -22,6 +22,7 @@ pub struct Connection {
     // Fair, so requests are sent in the order in which `request` was first polled.
     sender: Mutex<SendRequest<Body>>,
     host: HeaderValue,
+    authorization: Option<HeaderValue>,
     /// Scheme and authority of the server, for errors.
     origin: String,
     driver: AbortHandle,
@@ -32,13 +33,19 @@ impl Connection {
     /// Boxed so that it is compiled here, and not in every crate that connects.
     pub(super) fn open(
         connector: Connector,
+        authorization: Option<HeaderValue>,
         uri: Uri,
         url: &str,
     ) -> BoxFuture<'_, Result<Self, ClientError>> {
-        Box::pin(Self::handshake(connector, uri, url))
+        Box::pin(Self::handshake(connector, authorization, uri, url))
     }
 
-    async fn handshake(connector: Connector, uri: Uri, url: &str) -> Result<Self, ClientError> {
+    async fn handshake(
+        connector: Connector,
+        authorization: Option<HeaderValue>,
+        uri: Uri,
+        url: &str,
+    ) -> Result<Self, ClientError> {
         let host = uri.authority().and_then(|authority| {
             // The userinfo before the `@` does not belong in the `Host` header.
             let host = authority.as_str().rsplit('@').next()?;
@@ -55,7 +62,14 @@ impl Connection {
             let _ = driver.await;
             drop(end);
         });
-        Ok(Self { sender: Mutex::new(sender), host, origin, driver: task.abort_handle(), ended })
+        Ok(Self {
+            sender: Mutex::new(sender),
+            host,
+            authorization,
+            origin,
+            driver: task.abort_handle(),
+            ended,
+        })
     }
 
     /// Sends a request for `path`, which may include a query, after all earlier requests, and waits for the
@@ -78,7 +92,7 @@ impl Connection {
             return Err(ClientError::not_http(&url));
         }
         headers.insert(HOST, self.host.clone());
-        let request = assemble(method.clone(), uri, headers, body.into());
+        let request = assemble(method.clone(), uri, headers, self.authorization.clone(), body.into());
         let mut sender = self.sender.lock().await;
         sender.ready().await.map_err(|error| ClientError::connect(&url, error))?;
         let response = sender.send_request(request);

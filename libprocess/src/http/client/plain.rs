@@ -1,5 +1,7 @@
 //! The client transport for builds without TLS support.
 
+use std::sync::Arc;
+
 use hyper::Uri;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
@@ -7,11 +9,18 @@ use tokio::net::TcpStream;
 use tower_service::Service;
 
 use super::connector::{self, Error};
+use crate::http::AccessPolicy;
 
 pub(super) type Stream = TokioIo<TcpStream>;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Trust;
+
+impl Trust {
+    pub(super) fn policy(&self) -> Option<&Arc<dyn AccessPolicy>> {
+        None
+    }
+}
 
 pub(super) struct Secure;
 

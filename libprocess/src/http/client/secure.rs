@@ -36,6 +36,12 @@ pub(super) struct Trust {
     policy: Option<Arc<dyn AccessPolicy>>,
 }
 
+impl Trust {
+    pub(super) fn policy(&self) -> Option<&Arc<dyn AccessPolicy>> {
+        self.policy.as_ref()
+    }
+}
+
 /// A connector for `https` URLs.
 pub(super) struct Secure {
     trust: Trust,

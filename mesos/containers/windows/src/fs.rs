@@ -10,6 +10,11 @@ use std::os::windows::io::AsRawHandle;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use windows_sys::Win32::Foundation::LocalFree;
+use windows_sys::Win32::Security::Authorization::{
+    ConvertStringSecurityDescriptorToSecurityDescriptorW, SDDL_REVISION_1,
+};
+use windows_sys::Win32::Security::{DACL_SECURITY_INFORMATION, SetFileSecurityW};
 use windows_sys::Win32::Storage::FileSystem::{
     BY_HANDLE_FILE_INFORMATION, FILE_FLAG_BACKUP_SEMANTICS, FILE_FLAG_OPEN_REPARSE_POINT,
     FILE_WRITE_ATTRIBUTES, GetFileInformationByHandle, GetFinalPathNameByHandleW, GetShortPathNameW,
@@ -39,6 +44,27 @@ fn without_verbatim_prefix(path: PathBuf) -> PathBuf {
 pub(crate) fn verbatim(path: &Path) -> io::Result<String> {
     let path = without_verbatim_prefix(std::path::absolute(path)?).display().to_string();
     Ok(path.strip_prefix(r"\\").map_or_else(|| format!(r"\\?\{path}"), |share| format!(r"\\?\UNC\{share}")))
+}
+
+/// Lets only its owner, administrators and the system open a directory and the files that will be created in it.
+pub fn make_private(directory: &Path) -> io::Result<()> {
+    let (path, text) =
+        (wide(verbatim(directory)?), wide("D:P(A;OICI;FA;;;OW)(A;OICI;FA;;;BA)(A;OICI;FA;;;SY)"));
+    let mut descriptor = std::ptr::null_mut();
+    // SAFETY: The text ends with a null, and the size is optional.
+    check(unsafe {
+        ConvertStringSecurityDescriptorToSecurityDescriptorW(
+            text.as_ptr(),
+            SDDL_REVISION_1,
+            &raw mut descriptor,
+            std::ptr::null_mut(),
+        )
+    })?;
+    // SAFETY: The path ends with a null, and the descriptor is valid.
+    let outcome = check(unsafe { SetFileSecurityW(path.as_ptr(), DACL_SECURITY_INFORMATION, descriptor) });
+    // SAFETY: The conversion has allocated it, and it is not used again.
+    unsafe { LocalFree(descriptor) };
+    outcome
 }
 
 /// Returns the absolute path without links and without the `\\?\` prefix.

@@ -16,7 +16,7 @@ use nix::sys::stat::{UtimensatFlags, utimensat};
 use nix::sys::time::TimeSpec;
 use nix::unistd::{User, geteuid};
 
-pub use peer::{LocalPeer, is_in_container, mark_container, owns_every_daemon};
+pub use peer::{LocalPeer, is_in_container, mark_container, owner_credential_directories, owns_every_daemon};
 pub use process_list::ProcessList;
 
 use crate::Space;
@@ -29,6 +29,11 @@ pub fn mode(metadata: &Metadata) -> u32 {
 /// Sets the permission bits of a path.
 pub fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, Permissions::from_mode(mode))
+}
+
+/// Keeps other users out of a directory, and out of the files that will be created in it.
+pub fn make_private(directory: &Path) -> io::Result<()> {
+    set_mode(directory, 0o700)
 }
 
 /// Sets the permission bits of an open file.

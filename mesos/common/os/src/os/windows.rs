@@ -11,9 +11,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 pub use mesos_windows::command::shell;
-pub use mesos_windows::fs::{canonicalize, file_index, link as symlink, set_modified};
+pub use mesos_windows::fs::{canonicalize, file_index, link as symlink, make_private, set_modified};
 use mesos_windows::host;
-pub use peer::{LocalPeer, owns_every_daemon};
+pub use peer::{LocalPeer, owner_credential_directories, owns_every_daemon};
 
 use crate::{ExitStatus, Signal, Space};
 

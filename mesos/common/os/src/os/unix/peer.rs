@@ -6,9 +6,13 @@ mod cgroups;
 mod holder;
 mod table;
 
+use std::collections::HashSet;
 use std::ffi::CString;
+use std::fs;
 use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
+use std::time::{Duration, Instant};
 
 pub use cgroups::{is_in_container, mark_container};
 use nix::unistd::{Group, Uid, User, geteuid, getgrouplist};
@@ -18,7 +22,11 @@ use crate::Place;
 /// The group whose members count as owners of a daemon that runs as root.
 const OWNERS: &str = "mesos";
 
-/// An open socket in this process's network namespace.
+/// The unit of times in `/proc`, and the position of the start time after the name in `/proc/PID/stat`.
+const TICK: Duration = Duration::from_millis(10);
+const START_TIME_FIELD: usize = 19;
+
+/// An open socket on this machine.
 #[derive(Debug)]
 pub struct LocalPeer {
     socket: table::Socket,
@@ -36,6 +44,32 @@ impl LocalPeer {
     #[must_use]
     pub fn listening(address: SocketAddr) -> Option<Self> {
         table::find(address, None).map(|socket| Self { socket, holder: OnceLock::new() })
+    }
+
+    /// Like [`connected`](Self::connected), for a socket in another network namespace. This reads all of `/proc`.
+    #[must_use]
+    pub fn connected_from_namespace(local: SocketAddr, peer: SocketAddr) -> Option<Self> {
+        let mut seen = HashSet::from([fs::read_link("/proc/self/ns/net").ok()?]);
+        let processes = fs::read_dir("/proc").ok()?.flatten().map(|entry| entry.path());
+        let socket = processes
+            .filter(|process| fs::read_link(process.join("ns/net")).is_ok_and(|namespace| seen.insert(namespace)))
+            .find_map(|process| table::find_beside(&process, peer, Some(local)))?;
+        Some(Self { socket, holder: OnceLock::new() })
+    }
+
+    /// Returns the socket that listens on `address` in the network namespace of a process.
+    #[must_use]
+    pub fn listening_beside(process: u32, address: SocketAddr) -> Option<Self> {
+        let socket = table::find_beside(Path::new(&format!("/proc/{process}")), address, None)?;
+        Some(Self { socket, holder: OnceLock::new() })
+    }
+
+    /// Returns the Unix domain socket of a process and its user, unless the process that now has that ID has started
+    /// after the connection was `accepted`.
+    #[must_use]
+    pub fn of_process(process: u32, user: u32, accepted: Instant) -> Option<Self> {
+        let (open_for, holder) = (accepted.elapsed(), holder::Holder::Process(process));
+        (age(process)? + TICK >= open_for).then(|| Self { socket: table::Socket::of_user(user), holder: holder.into() })
     }
 
     /// Returns the ID of the user who has created the socket.
@@ -80,6 +114,21 @@ pub fn owns_every_daemon() -> bool {
     *OWNS.get_or_init(|| geteuid().is_root() && !is_in_container())
 }
 
+/// Returns the directories with the files that let an owner into the daemons of this machine, each named after its port.
+/// This user's comes first. There are none where the kernel identifies the owner.
+#[must_use]
+pub fn owner_credential_directories() -> Vec<PathBuf> {
+    Vec::new()
+}
+
+fn age(process: u32) -> Option<Duration> {
+    let stat = fs::read(format!("/proc/{process}/stat")).ok()?;
+    let stat = String::from_utf8_lossy(&stat);
+    let ticks: f64 = stat.rsplit_once(')')?.1.split_whitespace().nth(START_TIME_FIELD)?.parse().ok()?;
+    let uptime: f64 = fs::read_to_string("/proc/uptime").ok()?.split_whitespace().next()?.parse().ok()?;
+    Some(Duration::try_from_secs_f64(uptime).ok()?.saturating_sub(TICK.mul_f64(ticks)))
+}
+
 fn is_in_owners_group(user: Uid) -> bool {
     let groups = || {
         let user = User::from_uid(user).ok()??;
@@ -106,6 +155,14 @@ mod tests {
         assert!(found.is_owner());
         drop(client);
         assert!(LocalPeer::connected(local, peer).is_none());
+    }
+
+    #[test]
+    fn process_that_is_younger_than_a_connection_is_not_its_peer() {
+        let (own, user) = (std::process::id(), geteuid().as_raw());
+        assert!(LocalPeer::of_process(own, user, Instant::now()).is_some_and(|found| found.is_owner()));
+        let before_start = Instant::now().checked_sub(age(own).unwrap() + Duration::from_secs(1)).unwrap();
+        assert!(LocalPeer::of_process(own, user, before_start).is_none());
     }
 
     #[test]

@@ -1,6 +1,8 @@
-//! Who is at the other end of a TCP connection within this machine. On Windows, no socket is identified.
+//! Who is at the other end of a TCP connection within this machine. No socket is identified, so owners show a
+//! credential from a file.
 
 use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 
 use crate::Place;
 
@@ -12,6 +14,12 @@ impl LocalPeer {
     /// Returns `None`.
     #[must_use]
     pub fn connected(_local: SocketAddr, _peer: SocketAddr) -> Option<Self> {
+        None
+    }
+
+    /// Returns `None`.
+    #[must_use]
+    pub fn listening(_address: SocketAddr) -> Option<Self> {
         None
     }
 
@@ -32,4 +40,13 @@ impl LocalPeer {
 #[must_use]
 pub fn owns_every_daemon() -> bool {
     false
+}
+
+/// Returns this user's directory, and that of the agent's service, which administrators can read.
+#[must_use]
+pub fn owner_credential_directories() -> Vec<PathBuf> {
+    let own = std::env::var_os("LOCALAPPDATA").map(PathBuf::from);
+    let profiles = std::env::var_os("SystemRoot").map(|root| Path::new(&root).join("ServiceProfiles"));
+    let service = profiles.map(|profiles| profiles.join(r"mesos-agent\AppData\Local"));
+    own.into_iter().chain(service).map(|data| data.join(r"mesos\owner")).collect()
 }

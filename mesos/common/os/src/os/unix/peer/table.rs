@@ -2,6 +2,7 @@
 
 use std::net::{IpAddr, SocketAddr, TcpListener};
 use std::os::fd::AsRawFd;
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use nix::libc;
@@ -29,9 +30,21 @@ pub(super) struct Socket {
     is_listening: bool,
 }
 
+impl Socket {
+    /// Describes a socket that is in no TCP table.
+    pub(super) fn of_user(user: u32) -> Self {
+        Self { user, inode: 0, cgroup: None, is_listening: false }
+    }
+}
+
+/// Like [`find`], in the network namespace of the process with this directory in `/proc`.
+pub(super) fn find_beside(process: &Path, address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
+    read_proc(process, address, peer).filter(|socket| socket.inode != 0)
+}
+
 /// Returns the socket at `address` that is connected to `peer`, or that listens if there is no peer.
 pub(super) fn find(address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
-    let found = if has_diagnostics() { ask_kernel(address, peer) } else { read_proc(address, peer) };
+    let found = if has_diagnostics() { ask_kernel(address, peer) } else { read_proc(Path::new("/proc"), address, peer) };
     // For a connection that does not exist, the kernel returns the port's listener. A closed socket has no inode, and
     // can report user 0.
     found.filter(|socket| socket.is_listening == peer.is_none() && socket.inode != 0)
@@ -108,9 +121,9 @@ fn bytes_at<const N: usize>(bytes: &[u8], offset: usize) -> Option<[u8; N]> {
     bytes.get(offset..)?.first_chunk().copied()
 }
 
-fn read_proc(address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
-    ["/proc/net/tcp", "/proc/net/tcp6"].into_iter().find_map(|path| {
-        let table = std::fs::read_to_string(path).ok()?;
+fn read_proc(process: &Path, address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
+    ["net/tcp", "net/tcp6"].into_iter().find_map(|name| {
+        let table = std::fs::read_to_string(process.join(name)).ok()?;
         table.lines().find_map(|line| match_line(line, address, peer))
     })
 }
@@ -158,7 +171,7 @@ mod tests {
         let client = TcpStream::connect(address).unwrap();
         for (own, peer) in [(address, None), (client.local_addr().unwrap(), Some(address))] {
             let found = find(own, peer).unwrap();
-            assert_eq!(read_proc(own, peer), Some(Socket { cgroup: None, ..found }));
+            assert_eq!(read_proc(Path::new("/proc"), own, peer), Some(Socket { cgroup: None, ..found }));
         }
     }
 }
