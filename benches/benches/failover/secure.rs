@@ -12,7 +12,7 @@ use libprocess::Node;
 use libprocess::http::{Client, HeaderMap, Method};
 use libprocess::tls::Tls;
 use mesos_auth::Role;
-use mesos_auth::authority::{Authority, Grants, Member};
+use mesos_authority::{Authority, Grants, Member};
 use mesos_daemon::security::transport;
 use mesos_master::Flags;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};

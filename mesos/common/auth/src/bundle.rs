@@ -7,7 +7,7 @@ use libprocess::tls::Settings;
 
 use crate::Role;
 
-/// The files that an [`Authority`](crate::authority::Authority) issues to one member.
+/// The files that a cluster's authority issues to one member.
 #[derive(Clone, Debug)]
 pub struct Bundle {
     /// The absolute path.
@@ -17,13 +17,17 @@ pub struct Bundle {
 }
 
 impl Bundle {
-    pub(crate) const CA: &str = "ca.pem";
+    /// The file with the trusted CAs.
+    pub const CA: &str = "ca.pem";
     /// The file with the member's certificate.
     pub const CERTIFICATE: &str = "cert.pem";
-    pub(crate) const KEY: &str = "key.pem";
-    pub(crate) const REVOKED: &str = "revoked.txt";
-    pub(crate) const MASTERS_KEY: &str = "masters.key";
-    /// The file with a daemon's [policy](crate::SignedPolicy).
+    /// The file with the member's private key.
+    pub const KEY: &str = "key.pem";
+    /// The file with the serial numbers of revoked certificates.
+    pub const REVOKED: &str = "revoked.txt";
+    /// The file with the [key of the masters](crate::MastersKey).
+    pub const MASTERS_KEY: &str = "masters.key";
+    /// The file with a daemon's signed policy.
     pub const POLICY: &str = "policy.json";
     /// The file with a daemon's ACLs.
     pub const ACLS: &str = "acls.json";
@@ -94,7 +98,8 @@ impl Bundle {
     }
 
     /// Returns the directory of an authority that holds the bundles of a role.
-    pub(crate) fn parent(authority: &Path, role: Role) -> PathBuf {
+    #[must_use]
+    pub fn parent(authority: &Path, role: Role) -> PathBuf {
         authority.join(format!("{role}s"))
     }
 

@@ -57,13 +57,16 @@ struct Listed {
 /// An entry of a credentials file, with either form of the secret.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Entry {
-    pub(crate) principal: String,
+pub struct Entry {
+    /// The name to authenticate as.
+    pub principal: String,
+    /// The secret in plain text.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) secret: Option<String>,
+    pub secret: Option<String>,
     /// A fast hash is enough for a random secret. CRAM-MD5 cannot use it.
-    pub(crate) secret_sha256: Option<String>,
-    pub(crate) role: Option<Role>,
+    pub secret_sha256: Option<String>,
+    /// The role of a member of an authority.
+    pub role: Option<Role>,
 }
 
 impl Entry {

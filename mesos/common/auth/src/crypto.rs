@@ -20,7 +20,9 @@ pub fn random_secret() -> Result<String, ErrorStack> {
     Ok(hex(&bytes))
 }
 
-pub(crate) fn sha256(bytes: &[u8]) -> String {
+/// Returns the SHA-256 hash in hexadecimal.
+#[must_use]
+pub fn sha256(bytes: &[u8]) -> String {
     hex(&openssl::sha::sha256(bytes))
 }
 
@@ -30,6 +32,6 @@ pub(crate) fn hmac(digest: MessageDigest, key: &str, message: &[u8]) -> Result<S
 }
 
 /// Compares in a time that depends only on the lengths.
-pub(crate) fn equal(one: impl AsRef<[u8]>, other: impl AsRef<[u8]>) -> bool {
+pub fn equal(one: impl AsRef<[u8]>, other: impl AsRef<[u8]>) -> bool {
     one.as_ref().len() == other.as_ref().len() && openssl::memcmp::eq(one.as_ref(), other.as_ref())
 }

@@ -116,6 +116,19 @@ impl<'de> Visitor<'de> for UniqueKeys {
     }
 }
 
+/// Reads a JSON file of an authority or a bundle.
+///
+/// # Errors
+///
+/// Fails if the file is unreadable or invalid, or repeats a key.
+pub fn read<T: serde::de::DeserializeOwned>(path: &std::path::Path) -> std::io::Result<T> {
+    const FILE_BYTES_MAX: u64 = 64 << 20;
+    from_str(&stout::fs::read_text(path, FILE_BYTES_MAX)?).map_err(|error| {
+        let error = std::io::Error::from(error);
+        std::io::Error::new(error.kind(), format!("failed to parse {}: {error}", path.display()))
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -19,37 +19,31 @@
 #![forbid(unsafe_code)]
 
 mod approvers;
-pub mod authority;
 mod authorizer;
 mod bundle;
-mod certificates;
 pub mod cram_md5;
 mod credentials;
-mod crypto;
+pub mod crypto;
 pub mod json;
 mod jwt;
 mod local;
 mod masters_key;
 mod members;
 mod peers;
-mod policy;
 mod reloading;
-mod renewal;
 mod role;
 mod throttle;
 
 pub use approvers::Approvers;
 pub use authorizer::{Approver, Authorizer, subject_of};
 pub use bundle::Bundle;
-pub use credentials::{Credential, Credentials, CredentialsError};
+pub use credentials::{Credential, Credentials, CredentialsError, Entry as CredentialEntry};
 pub use crypto::random_secret;
 pub use jwt::{JwtAuthenticator, install_jwt_provider};
 pub use local::LocalAuthorizer;
 pub use masters_key::MastersKey;
 pub use members::{MemberAuthenticator, ON_BEHALF_OF, ON_BEHALF_OF_GROUPS, relayed_principal};
 pub use peers::{DIALBACK_PATH, PeerPolicy, log_rejection};
-pub use policy::{Ancestor, InstallError, Policy, SignedPolicy};
 pub use reloading::Reloading;
-pub use renewal::{CertificateStatus, Issuer};
 pub use role::Role;
 pub use throttle::LoginThrottle;

@@ -6,8 +6,8 @@ use std::{fmt, io};
 use openssl::symm::{Cipher, decrypt_aead, encrypt_aead};
 
 use crate::Bundle;
-use crate::authority::files;
 
+const FILE_BYTES_MAX: u64 = 4096;
 const NONCE_BYTES: usize = 12;
 const TAG_BYTES: usize = 16;
 
@@ -22,11 +22,12 @@ impl MastersKey {
     ///
     /// Fails if the file is missing or unreadable.
     pub fn read(directory: &Path) -> io::Result<Self> {
-        let text = files::read(&directory.join(Bundle::MASTERS_KEY)).map_err(|error| {
-            io::Error::other(format!(
-                "{error}; run 'mesos security sync', and copy each master's directory once"
-            ))
-        })?;
+        let text =
+            stout::fs::read_text(directory.join(Bundle::MASTERS_KEY), FILE_BYTES_MAX).map_err(|error| {
+                io::Error::other(format!(
+                    "{error}; run 'mesos security sync', and copy each master's directory once"
+                ))
+            })?;
         Ok(Self(openssl::sha::sha256(text.trim().as_bytes())))
     }
 

@@ -21,7 +21,7 @@ use libprocess::http::{Authenticator, Certificate, Client, CombinedAuthenticator
 use libprocess::tls::{Settings, Tls};
 use libprocess::{Node, NodeBuilder};
 use mesos_api::{json, redact};
-use mesos_auth::authority::read_json;
+use mesos_auth::json::read as read_json;
 use mesos_auth::{Bundle, MemberAuthenticator, PeerPolicy, Role};
 use policy::{DaemonPolicy, DefaultAuthenticators};
 pub use profile::{Profile, is_true};

@@ -44,7 +44,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-modules",
         "mesos-csi",
     ],
-    &["mesos-containerizer-api"],
+    &["mesos-containerizer-api", "mesos-authority"],
     &[
         "mesos-linux-containerizer",
         "mesos-windows-containerizer",

@@ -16,7 +16,8 @@ use follower::Follower;
 use futures::future::BoxFuture;
 use libprocess::metrics::{Counter, Described, PullGauge};
 use libprocess::{Context, Node, Pid, Process};
-use mesos_auth::{CertificateStatus, Role, SignedPolicy};
+use mesos_auth::Role;
+use mesos_authority::{CertificateStatus, SignedPolicy};
 use mesos_coordination::MasterDetector;
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use libprocess::tls::Tls;
-use mesos_auth::{Bundle, Credentials, LocalAuthorizer, PeerPolicy, Reloading, Role, SignedPolicy};
+use mesos_auth::{Bundle, Credentials, LocalAuthorizer, PeerPolicy, Reloading, Role};
+use mesos_authority::SignedPolicy;
 
 use crate::access::read_acls;
 

@@ -5,7 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use libprocess::http::{Certificate, Request};
-use mesos_auth::{Bundle, InstallError, Issuer, Policy, Role, SignedPolicy};
+use mesos_auth::{Bundle, Role};
+use mesos_authority::{InstallError, Issuer, OwnCertificate, Policy, SignedPolicy};
 use parking_lot::Mutex;
 use tracing::info;
 
@@ -39,7 +40,7 @@ impl State {
         let version = policy
             .as_deref()
             .map(|(signed, policy)| Version { revision: policy.revision, digest: signed.digest() });
-        let certificate = bundle.certificate_status(policy.as_deref().map(|(_, policy)| policy))?;
+        let certificate = OwnCertificate(bundle).status(policy.as_deref().map(|(_, policy)| policy))?;
         let name = bundle.certificate.common_name.clone().unwrap_or_default();
         let status = Status { name, policy: version.unwrap_or_default(), certificate, error: None };
         Ok(Self { policy, status })
@@ -133,7 +134,7 @@ impl Directory {
 
     pub(super) fn install_certificate(&self, chain: &str) -> io::Result<()> {
         let files = self.files.lock();
-        self.bundle.install_certificate(chain)?;
+        OwnCertificate(&self.bundle).install(chain)?;
         drop(files);
         self.refresh()?;
         info!(seconds_left = self.status().certificate.seconds_left(), "renewed the certificate");

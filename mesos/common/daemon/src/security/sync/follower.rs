@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use libprocess::Node;
 use libprocess::http::{Client, HeaderMap, Method};
-use mesos_auth::{Role, SignedPolicy};
+use mesos_auth::Role;
+use mesos_authority::{OwnCertificate, SignedPolicy};
 use serde::Serialize;
 use stout::error::chain;
 use tracing::{debug, error, warn};
@@ -128,7 +129,7 @@ impl Follower {
     }
 
     async fn renew(&self, leader: SocketAddr) -> Result<(), UpdateError> {
-        let public_key = self.with_files(|directory| directory.bundle().public_key()).await?;
+        let public_key = self.with_files(|directory| OwnCertificate(directory.bundle()).public_key()).await?;
         let chain = self.post(leader, CERTIFICATE_ROUTE, &Renewal { public_key }).await?;
         self.with_files(move |directory| directory.install_certificate(&String::from_utf8_lossy(&chain)))
             .await
@@ -189,7 +190,7 @@ impl Follower {
 
 fn renew_own(directory: &Directory) -> std::io::Result<()> {
     let bundle = directory.bundle();
-    let chain = directory.renew(&bundle.current_certificate()?, &bundle.public_key()?)?;
+    let chain = directory.renew(&bundle.current_certificate()?, &OwnCertificate(bundle).public_key()?)?;
     chain.map_or(Ok(()), |chain| directory.install_certificate(&chain))
 }
 

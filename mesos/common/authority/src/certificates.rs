@@ -6,6 +6,7 @@ use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
 use libprocess::http::Certificate;
+use mesos_auth::{Role, crypto};
 use openssl::asn1::{Asn1Time, Asn1TimeRef};
 use openssl::bn::{BigNum, MsbOption};
 use openssl::ec::{EcGroup, EcKey};
@@ -21,8 +22,7 @@ use openssl::x509::store::X509StoreBuilder;
 use openssl::x509::verify::X509VerifyFlags;
 use openssl::x509::{X509, X509Builder, X509Name, X509NameBuilder, X509NameRef, X509Ref, X509StoreContext};
 
-use crate::authority::{Member, files};
-use crate::{Role, crypto};
+use crate::{Member, files};
 
 /// The maximum length of a certificate's common name (RFC 5280).
 pub(crate) const COMMON_NAME_MAX: usize = 64;

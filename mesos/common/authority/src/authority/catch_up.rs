@@ -5,13 +5,14 @@ use std::io;
 use std::path::PathBuf;
 
 use libprocess::http::Certificate;
+use mesos_auth::CredentialEntry as Entry;
+use mesos_auth::{Bundle, Role, crypto};
 use openssl::x509::X509;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Authority, MEMBERS, Member, Teams, files};
-use crate::credentials::Entry;
-use crate::{Bundle, Role, SignedPolicy, crypto};
+use crate::SignedPolicy;
 
 /// A file in the subdirectory of a member that may have a certificate which this directory does not know.
 const UNCONFIRMED: &str = "unconfirmed";

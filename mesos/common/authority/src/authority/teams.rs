@@ -7,12 +7,12 @@ use std::io::{self, Error};
 use std::path::Path;
 
 use mesos_access::{Acls, Action, Rule, Subject};
+use mesos_auth::Role;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::member::is_name;
 use super::{Authority, Member, acls, files};
-use crate::Role;
 
 const FILE: &str = "teams.json";
 /// The longest name of a Unix user, which is also the limit for a team.

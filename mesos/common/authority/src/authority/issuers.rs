@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use mesos_auth::{Bundle, MastersKey};
 use serde::{Deserialize, Serialize};
 
 use super::{Authority, CA_KEY, Rotation, files};
 use crate::certificates::{self, KeyPair};
 use crate::policy::Delegation;
-use crate::{Bundle, MastersKey};
 
 const FILE: &str = "issuers.json";
 

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{self, Error};
 use std::path::Path;
 
+pub(crate) use mesos_auth::json::read as read_json;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -21,15 +22,6 @@ pub(crate) fn create_directory(path: &Path) -> io::Result<()> {
 
 pub(crate) fn read(path: &Path) -> io::Result<String> {
     stout::fs::read_text(path, FILE_BYTES_MAX)
-}
-
-/// Reads a JSON file of an authority or a bundle.
-///
-/// # Errors
-///
-/// Fails if the file is unreadable or invalid, or repeats a key.
-pub fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
-    crate::json::from_str(&read(path)?).map_err(|error| failed("parse", path)(error.into()))
 }
 
 /// Replaces a file atomically, unless it already has these contents.

@@ -6,7 +6,6 @@
 mod acls;
 mod catch_up;
 mod certificates;
-pub(crate) mod files;
 mod issuers;
 mod member;
 mod teams;
@@ -18,22 +17,22 @@ use std::path::{Path, PathBuf};
 
 pub use acls::Grants;
 pub use catch_up::CatchUpError;
-pub use files::read_json;
-use files::{create_directory, read, write, write_json};
 use issuers::Issuers;
 pub use issuers::{Ca, Replacement};
 use libprocess::tls::Settings;
 pub use member::Member;
+use mesos_auth::{Bundle, Role, crypto};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 pub use teams::Team;
 use teams::Teams;
 
-use crate::{Ancestor, Bundle, Policy, Role, SignedPolicy, crypto};
+use crate::files::{self, create_directory, read, read_json, write, write_json};
+use crate::{Ancestor, Policy, SignedPolicy};
 
 const CA_KEY: &str = "ca.key";
 /// A file of its own, because all others are replaced, and Windows lets nobody read a locked one.
-const LOCK: &str = "lock";
+pub(crate) const LOCK: &str = "lock";
 const MEMBERS: &str = "members.json";
 const CLIENT_CONFIG: &str = "config.toml";
 

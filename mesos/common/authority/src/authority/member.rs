@@ -3,12 +3,12 @@
 use std::net::{IpAddr, ToSocketAddrs};
 use std::path::Path;
 
+use mesos_auth::CredentialEntry as Entry;
+use mesos_auth::{Bundle, Role};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::certificates::COMMON_NAME_MAX;
-use crate::credentials::Entry;
-use crate::{Bundle, Role};
 
 const HOSTNAME_MAX: usize = 253;
 

@@ -7,14 +7,14 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use libprocess::http::Certificate;
+use mesos_auth::{Bundle, MastersKey};
 use openssl::pkey::PKey;
 use openssl::x509::X509;
 use serde::{Deserialize, Serialize};
 
-use crate::authority::files;
 use crate::certificates::{self, KeyPair};
+use crate::files;
 use crate::policy::{Delegation, Policy};
-use crate::{Bundle, MastersKey};
 
 /// How long before its expiry a certificate is reported, unless masters renew it.
 const WARNING_PERIOD_SECONDS: i64 = 30 * 24 * 3600;
@@ -115,16 +115,20 @@ impl Issuer {
     }
 }
 
-impl Bundle {
+/// The certificate in a member's bundle.
+#[derive(Clone, Copy, Debug)]
+pub struct OwnCertificate<'a>(pub &'a Bundle);
+
+impl OwnCertificate<'_> {
     /// Returns the state of the member's current certificate.
     ///
     /// # Errors
     ///
     /// Fails if a file is unreadable or invalid.
-    pub fn certificate_status(&self, policy: Option<&Policy>) -> io::Result<CertificateStatus> {
+    pub fn status(&self, policy: Option<&Policy>) -> io::Result<CertificateStatus> {
         CertificateStatus::read(
-            &self.directory.join(Self::CERTIFICATE),
-            &self.directory.join(Self::CA),
+            &self.0.directory.join(Bundle::CERTIFICATE),
+            &self.0.directory.join(Bundle::CA),
             policy,
         )
     }
@@ -136,7 +140,7 @@ impl Bundle {
     /// Fails if a file is unreadable or invalid.
     pub fn public_key(&self) -> io::Result<String> {
         let (certificate, _) =
-            certificates::parse_chain(&files::read(&self.directory.join(Self::CERTIFICATE))?)?;
+            certificates::parse_chain(&files::read(&self.0.directory.join(Bundle::CERTIFICATE))?)?;
         String::from_utf8(certificate.public_key()?.public_key_to_pem()?).map_err(io::Error::other)
     }
 
@@ -145,13 +149,13 @@ impl Bundle {
     /// # Errors
     ///
     /// Fails if the chain is not trusted or is for another key, or if the file cannot be written.
-    pub fn install_certificate(&self, chain: &str) -> io::Result<()> {
+    pub fn install(&self, chain: &str) -> io::Result<()> {
         let (certificate, issuers) = certificates::parse_chain(chain)?;
         if certificate.public_key()?.public_key_to_pem()? != self.public_key()?.as_bytes() {
             return Err(io::Error::other("the renewed certificate is for another key"));
         }
-        let authorities = X509::stack_from_pem(files::read(&self.directory.join(Self::CA))?.as_bytes())?;
+        let authorities = X509::stack_from_pem(files::read(&self.0.directory.join(Bundle::CA))?.as_bytes())?;
         certificates::verify_chain(&certificate, &issuers, &authorities)?;
-        files::write(&self.directory.join(Self::CERTIFICATE), chain)
+        files::write(&self.0.directory.join(Bundle::CERTIFICATE), chain)
     }
 }

@@ -1,10 +1,10 @@
 //! The ACL entries of members. Entries that an operator has written are kept, and take precedence.
 
 use mesos_access::{Action, ENDPOINT_PATHS, Rule};
+use mesos_auth::Role;
 use serde_json::{Value, json};
 
 use super::Member;
-use crate::Role;
 
 /// The permissions of a new operator or framework.
 #[derive(Clone, Debug, Default)]

@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use libprocess::http::Certificate;
 use libprocess::tls::Settings;
+use mesos_auth::{Bundle, Role};
 use openssl::ssl::{SslConnector, SslMethod};
 use openssl::x509::store::X509StoreBuilder;
 use openssl::x509::verify::X509VerifyFlags;
 
 use super::{Authority, Member, files};
+use crate::CertificateStatus;
 use crate::certificates::{self, parse_chain};
-use crate::{Bundle, CertificateStatus, Role};
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const REFRESHED_VALIDITY: Duration = Duration::from_hours(365 * 24);

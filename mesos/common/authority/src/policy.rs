@@ -8,13 +8,13 @@ use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use mesos_auth::{Bundle, crypto};
 use openssl::x509::X509;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::authority::files;
 use crate::certificates::{self, KeyPair};
-use crate::{Bundle, crypto};
+use crate::files;
 
 /// Separates these signatures from any others of the CA's key.
 const SIGNATURE_PREFIX: &str = "mesos security policy\n";
