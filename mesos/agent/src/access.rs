@@ -13,6 +13,7 @@ use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig, c
 use mesos_daemon::security::gate::{self, Gate};
 use mesos_modules::AccessModules;
 
+use crate::executor_identity::Senders;
 use crate::flags::AgentFlags;
 
 /// The realm of read-only HTTP endpoints.
@@ -35,6 +36,8 @@ pub(crate) struct Identity {
     pub(crate) credential: Option<Credential>,
     /// Issues the tokens that executors authenticate with. `None` on an open agent without `--jwt_secret_key`.
     pub(crate) tokens: Option<Arc<Reloading<JwtAuthenticator>>>,
+    /// The containers that have sent v0 messages, which carry no token.
+    pub(crate) senders: Senders,
 }
 
 /// Configures a node to host an agent.
@@ -100,7 +103,7 @@ pub(crate) fn guard(
         of_executors
             .guard(node, RealmConfig { realm: EXECUTOR, flag, authenticators: "", needs, roles: &[] })?;
     }
-    Ok(Identity { credential, tokens: made })
+    Ok(Identity { credential, tokens: made, senders: Senders::default() })
 }
 
 /// Returns the file with the key that the agent has made for its executors' tokens, and makes it at the first call.
@@ -132,11 +135,7 @@ impl Identity {
     ) -> Result<Option<String>, TokenError> {
         let Some(tokens) = &self.tokens else { return Ok(None) };
         let framework = executor.framework_id.as_ref().map(|id| id.value.clone()).unwrap_or_default();
-        let claims = BTreeMap::from([
-            ("fid".to_owned(), framework),
-            ("eid".to_owned(), executor.executor_id.value.clone()),
-            ("cid".to_owned(), container.value.clone()),
-        ]);
+        let claims = crate::executor_identity::claims(&framework, &executor.executor_id.value, container);
         tokens.get().token(&claims).map(Some).map_err(|error| TokenError(error.into()))
     }
 }

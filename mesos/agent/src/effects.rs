@@ -9,6 +9,7 @@ use mesos_api::internal::{
     StatusUpdate,
 };
 use mesos_api::v1::{ContainerId, ExecutorId, FrameworkId, FrameworkInfo, TaskInfo, executor};
+use mesos_daemon::security::gate::Gate;
 use mesos_workload::{Effect, File, Input, Link, PrepareError, Refusal, Shrink};
 use stout::error::chain;
 use tracing::{error, info, warn};
@@ -65,7 +66,9 @@ impl AgentProcess {
                 let slave_id = self.workload.info().id.clone().unwrap_or_default();
                 let (framework_id, executor_id) = (framework, executor);
                 let message = ExecutorToFrameworkMessage { slave_id, framework_id, executor_id, data };
-                match pid {
+                // Only the master knows whether a scheduler has a certificate.
+                let is_member = Gate::of(cx.node()).is_some_and(|gate| gate.membership().is_some());
+                match pid.filter(|_| !is_member) {
                     Some(pid) => send_to(cx, &pid, &message),
                     None => self.send_to_master(cx, &message),
                 }

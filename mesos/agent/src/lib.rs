@@ -34,6 +34,7 @@ mod disk;
 mod effects;
 mod error;
 mod executor_environment;
+mod executor_identity;
 mod extensions;
 mod external_volumes;
 mod fetcher;

@@ -124,6 +124,7 @@ impl Process for AgentProcess {
     const ID_PREFIX: &'static str = AGENT_ID_PREFIX;
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
+        self.introduce_executors(cx);
         crate::v0::install(cx);
         crate::http::install(cx, Arc::new(self.setup.flags.network.clone()));
         self.start_manager(cx);

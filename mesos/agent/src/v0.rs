@@ -12,6 +12,7 @@ use mesos_api::internal::{
     StatusUpdateMessage, UpdateFrameworkMessage,
 };
 use mesos_api::v1::{ExecutorId, FrameworkId, executor};
+use mesos_daemon::security::gate::Gate;
 use mesos_updates::{TaskKey, Uuid};
 use mesos_workload::registration::{self, Confirmation};
 use mesos_workload::{Input, Link, Phase, Subscription};
@@ -194,6 +195,16 @@ impl AgentProcess {
         kind: Subscription,
     ) {
         info!(%framework, %executor, %from, "received an executor registration");
+        if self
+            .workload
+            .executor(&framework, &executor)
+            .is_some_and(|it| !self.setup.identity.senders.may_act_as(from, it))
+        {
+            return;
+        }
+        if let Some(gate) = Gate::of(cx.node()) {
+            gate.expect_plain(from.address());
+        }
         cx.link(from);
         let link = Link::Pid(from.to_string());
         let Some(file) = self.workload.subscription_file(&framework, &executor, &link) else {
@@ -229,7 +240,9 @@ impl AgentProcess {
         if found.is_none() {
             warn!(%from, %framework, "ignoring a message that is not from an executor of the framework");
         }
-        found.map(|executor| executor.info.executor_id.clone())
+        found
+            .filter(|it| self.setup.identity.senders.may_act_as(from, it))
+            .map(|executor| executor.info.executor_id.clone())
     }
 
     /// Returns whether to accept a message that a scheduler can also send directly.

@@ -77,3 +77,7 @@ pub fn descriptors() -> &'static [u8] {
 pub fn proto_files() -> &'static [(&'static str, &'static str)] {
     &include!("../generated/proto_files.rs")
 }
+
+/// The header of the requests that an agent or an executor sends where a task tells it to: fetches, image pulls and
+/// checks. A daemon admits such a request only with a credential, whatever its connection is.
+pub const FOR_TASK_HEADER: &str = "mesos-for-task";

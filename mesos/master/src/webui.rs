@@ -103,15 +103,17 @@ pub(crate) fn identity_headers(request: &Request, is_guarded: bool) -> HeaderMap
 fn delegation_headers(request: &Request) -> HeaderMap {
     let Some(principal) = &request.principal else { return HeaderMap::new() };
     let groups = principal.claims.get(Subject::GROUPS).map(|lines| lines.replace('\n', "\t"));
-    let values =
-        [(mesos_auth::ON_BEHALF_OF, principal.value.clone()), (mesos_auth::ON_BEHALF_OF_GROUPS, groups)];
-    let headers = values.into_iter().filter_map(|(name, value)| {
-        Some((
-            header::HeaderName::from_static(name),
-            header::HeaderValue::from_bytes(value?.as_bytes()).ok()?,
-        ))
+    let values = [
+        (mesos_auth::ON_BEHALF_OF, Some(principal.value.clone().unwrap_or_default())),
+        (mesos_auth::ON_BEHALF_OF_GROUPS, groups),
+    ];
+    let headers = values.into_iter().filter_map(|(name, value)| Some((name, value?))).map(|(name, value)| {
+        Some((header::HeaderName::from_static(name), header::HeaderValue::from_bytes(value.as_bytes()).ok()?))
     });
-    headers.collect()
+    // Without the header the request would be the master's own. An empty name is that of no member.
+    let nobody =
+        (header::HeaderName::from_static(mesos_auth::ON_BEHALF_OF), header::HeaderValue::from_static(""));
+    headers.collect::<Option<_>>().unwrap_or_else(|| HeaderMap::from_iter([nobody]))
 }
 
 /// Prevents a relayed response from being treated as one of the master's own pages.

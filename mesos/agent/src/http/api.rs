@@ -2,6 +2,7 @@
 
 mod agent_calls;
 mod attach;
+mod executor_limits;
 mod nested;
 mod state;
 mod validation;

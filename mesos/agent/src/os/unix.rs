@@ -9,6 +9,7 @@ mod gpus;
 mod images;
 mod isolation;
 mod local_volumes;
+mod peers;
 mod volume_files;
 
 use std::sync::Arc;
@@ -26,6 +27,7 @@ use mesos_containerizer_api::{Containerizer, CsiVolumesHandle, Helper, Logs};
 pub(crate) use mesos_linux_containerizer::{owner_for, remove_sandbox};
 use mesos_modules::Extensions;
 pub(crate) use mesos_provisioner::{Backend, Provisioner};
+pub(crate) use peers::{listener_of, process_of};
 use tracing::warn;
 pub(crate) use volume_files::{exchange, flush_file_system, write_archive};
 

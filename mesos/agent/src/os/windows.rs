@@ -6,6 +6,7 @@ use std::sync::Arc;
 use libprocess::{Future, Node};
 use mesos_api::v1::Resource;
 use mesos_containerizer_api::{Containerizer, CsiVolumesHandle, Helper, Logs};
+use mesos_daemon::security::gate::Caller;
 use mesos_images::{ImageSummary, Prune, PruneReport};
 use mesos_modules::Extensions;
 use mesos_resource_provider::LocalProviders;
@@ -84,6 +85,15 @@ pub(crate) fn settle_isolation(flags: &mut AgentFlags) -> Option<String> {
 }
 
 pub(crate) fn owner_for(_: &str) -> Option<&'static str> {
+    None
+}
+
+/// No socket is identified, so an executor needs its token.
+pub(crate) fn process_of(_: &Caller) -> Option<u32> {
+    None
+}
+
+pub(crate) fn listener_of(_: &Caller, _: u32, _: std::net::SocketAddr) -> Option<u32> {
     None
 }
 

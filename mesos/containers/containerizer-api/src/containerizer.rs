@@ -69,6 +69,11 @@ pub trait Containerizer: Send + Sync + 'static {
         self.containers().then(move |all| all.into_iter().find(|container| container.container_id == id))
     }
 
+    /// Returns the innermost container that a process of the host belongs to.
+    fn container_of_process(&self, _pid: u32) -> Future<Option<v1::ContainerId>> {
+        Future::ready(None)
+    }
+
     /// Returns the pending termination of a live container that has exceeded a limit, such as its memory
     /// limit. An executor may notice that its task was killed before the agent knows why.
     fn limitation(&self, id: &v1::ContainerId) -> Future<Option<Termination>>;

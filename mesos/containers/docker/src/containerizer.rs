@@ -1,6 +1,7 @@
 //! The containerizer of an agent that runs Docker containers.
 
 mod leftovers;
+mod members;
 mod process;
 mod resize;
 
@@ -101,6 +102,10 @@ impl Containerizer for ComposingContainerizer {
 
     fn container(&self, id: &ContainerId) -> Future<Option<ContainerSummary>> {
         self.call_for(id, |p, _, id| p.mesos.container(id))
+    }
+
+    fn container_of_process(&self, pid: u32) -> Future<Option<ContainerId>> {
+        self.0.ask_future(move |p, cx| p.container_of_process(cx, pid))
     }
 
     fn limitation(&self, id: &ContainerId) -> Future<Option<Termination>> {

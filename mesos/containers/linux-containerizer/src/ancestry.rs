@@ -49,6 +49,15 @@ impl Ancestry {
     }
 }
 
+/// Returns a process and its ancestors, the closest first. This blocks.
+pub fn lineage(pid: u32) -> impl Iterator<Item = Stat> {
+    let read = |pid| proc::stat(pid).ok().flatten();
+    // A process that is younger than its child has got the ID of the parent, which has exited.
+    let parent =
+        move |child: &Stat| read(child.ppid).filter(|parent| parent.start_ticks <= child.start_ticks);
+    std::iter::successors(read(pid), parent)
+}
+
 /// Scans `/proc` once for all callers that are waiting. It pauses for as long as the previous scan took, so it
 /// never uses more than half of a CPU.
 #[derive(Debug, Default)]

@@ -57,6 +57,10 @@ impl Containerizer for MesosContainerizer {
         self.pid.ask(move |p, cx| p.update(cx, &id, &resources, limits, volumes)).and_then(|updated| updated)
     }
 
+    fn container_of_process(&self, pid: u32) -> Future<Option<v1::ContainerId>> {
+        self.pid.ask(move |p, cx| p.container_of_process(cx, pid)).and_then(|found| found)
+    }
+
     fn status(&self, id: &v1::ContainerId) -> Future<v1::ContainerStatus> {
         let id = id.clone();
         self.pid.ask(move |p, cx| p.status(cx, &id)).and_then(|status| status)

@@ -258,6 +258,12 @@ impl Isolation {
                 problems.extend(recovered.err().map(|problem| format!("{name}: {}", chain(&*problem))));
             }
         }
+        // Earlier releases did not mark their cgroups.
+        let cgroups =
+            subjects.iter().filter_map(|subject| self.launcher_cgroup(&subject.id, &subject.record));
+        let marked = cgroups.filter(|cgroup| cgroup.path().exists()).map(|cgroup| cgroup.mark_as_container());
+        problems
+            .extend(marked.filter_map(Result::err).map(|problem| format!("launcher: {}", chain(&problem))));
         // An earlier agent may have raised a limit without its copies.
         subjects
             .iter()

@@ -72,6 +72,7 @@ mod usage;
 mod volumes;
 mod watch;
 
+pub use ancestry::lineage;
 pub use apache::apache_mesos_processes;
 pub use containerizer::start;
 pub use helper::{PULL, launch_main};

@@ -22,7 +22,8 @@ const DEFAULT_PORT: u16 = 5052;
 pub(super) enum Trust {
     /// The operator has named its address or its authenticated principal. It gets the user's credentials.
     Verified,
-    /// It is at the default address of a master that checks no credentials. It gets none.
+    /// It is at the default address of a master that checks no credentials. It gets none, and only the user's name from a
+    /// closed master.
     Presumed,
 }
 
@@ -43,8 +44,9 @@ impl Server {
     /// Returns the headers that identify the client of `request`.
     pub(super) fn credentials(&self, request: &Request) -> HeaderMap {
         match self.trust {
-            Trust::Presumed => HeaderMap::new(),
-            Trust::Verified => identity_headers(request, self.is_guarded),
+            // A request that names nobody has all rights of a closed master.
+            Trust::Presumed if !self.is_guarded || request.principal.is_none() => HeaderMap::new(),
+            Trust::Presumed | Trust::Verified => identity_headers(request, self.is_guarded),
         }
     }
 }

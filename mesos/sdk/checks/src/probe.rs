@@ -3,7 +3,9 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
+use libprocess::http::header::HeaderValue;
 use libprocess::http::{Client, ClientResponse, HeaderMap, Method};
+use mesos_api::FOR_TASK_HEADER;
 use mesos_api::v1::network_info::Protocol;
 use mesos_api::v1::{CheckInfo, CommandInfo, HealthCheck, check_info, health_check};
 use stout::error::chain;
@@ -184,7 +186,8 @@ async fn connect(address: SocketAddr) -> Outcome {
 }
 
 /// Returns the status code, whatever becomes of the body.
-async fn request(url: String, headers: HeaderMap, timeout: Option<Duration>) -> Outcome {
+async fn request(url: String, mut headers: HeaderMap, timeout: Option<Duration>) -> Outcome {
+    headers.insert(FOR_TASK_HEADER, HeaderValue::from_static("1"));
     // Like `curl -k`, accepts any certificate.
     let client = Client::builder().trust_anyone().build();
     let mut outcome = Outcome::TimedOut;

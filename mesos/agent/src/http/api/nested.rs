@@ -19,6 +19,7 @@ use mesos_task_options::CONTAINER_FAILURE_HEADER;
 use mesos_workload::paths::container_text;
 use stout::error::chain;
 
+use super::executor_limits::ExecutorLimits;
 use super::{Incoming, validation};
 use crate::http::containers::{self, ContainerFilter};
 use crate::http::view::View;
@@ -130,6 +131,8 @@ pub(super) async fn prepare(
     config: &mut ContainerConfig,
 ) -> Result<(), ErrorResponse> {
     let (view, subject) = (&incoming.view, common::subject(&incoming.request));
+    let limits = ExecutorLimits::of(incoming, id);
+    limits.iter().try_for_each(|limits| limits.check(config)).map_err(Response::forbidden)?;
     let owner = view.owner(id);
     let has_token = !subject.claims.is_empty();
     let launcher = Launcher::new(&view.workload, owner, (!has_token || owner.is_none()).then_some(subject));
@@ -148,7 +151,11 @@ pub(super) async fn prepare(
     if let Some(user) = checked {
         launcher.check_user(&view.setup, user).await.map_err(Response::forbidden)?;
     }
-    launcher.prepare(&view.setup, config, user).await.map_err(Response::bad_request)
+    launcher.prepare(&view.setup, config, user).await.map_err(Response::bad_request)?;
+    if let Some(limits) = limits {
+        limits.limit_image_user(config);
+    }
+    Ok(())
 }
 
 /// Returns the user that a container passes on to those nested in it, or `None` if it does not exist.

@@ -8,18 +8,22 @@
 
 mod authorizer;
 mod caller;
+mod executors;
 mod membership;
 mod messages;
 mod networks;
 mod requests;
 mod stage;
+mod transition;
+mod visitors;
 
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 pub(crate) use authorizer::GateAuthorizer;
-pub use caller::Caller;
+pub use caller::{Caller, Ends};
+pub use executors::{Executors, SenderLease};
 use libprocess::Node;
 use libprocess::http::Authenticator;
 pub use membership::Membership;
@@ -29,6 +33,8 @@ pub use networks::Networks;
 use parking_lot::RwLock;
 pub(super) use requests::Entrance;
 pub use stage::{Stage, Storage};
+use transition::Transition;
+pub use visitors::{Activity, Visitor};
 
 use super::policy::DaemonPolicy;
 use crate::flags::AccessFlags;
@@ -43,7 +49,9 @@ pub struct Gate {
     membership: OnceLock<Membership>,
     /// Verifies the tokens that an agent gives to its executors and resource providers.
     tokens: OnceLock<Arc<dyn Authenticator>>,
+    executors: OnceLock<Arc<dyn Executors>>,
     plain_peers: RwLock<PlainPeers>,
+    transition: Transition,
 }
 
 impl Gate {
@@ -61,7 +69,9 @@ impl Gate {
             trusted: flags.trusted_networks.clone(),
             membership: OnceLock::new(),
             tokens: OnceLock::new(),
+            executors: OnceLock::new(),
             plain_peers: RwLock::default(),
+            transition: Transition::load(storage.map(|it| directory(&it.work_dir, role)).as_deref())?,
         };
         if gate.directory().is_some_and(|directory| directory.join(Bundle::CERTIFICATE).exists()) {
             gate.load_membership()?;

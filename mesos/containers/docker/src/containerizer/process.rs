@@ -14,6 +14,7 @@ use mesos_linux_containerizer::{
 use tracing::{info, warn};
 
 use super::leftovers::{CleanupAction, Leftovers};
+use super::members;
 use super::resize::Resizer;
 use crate::Options;
 use crate::engine::Engine;
@@ -99,6 +100,17 @@ impl DockerProcess {
             Ok(config) => self.mesos.launch(id, config),
             Err(what) => Future::failed(ContainerError::Unsupported { id: id.to_string(), what }),
         }
+    }
+
+    pub(super) fn container_of_process(&self, cx: &Context<Self>, pid: u32) -> Future<Option<ContainerId>> {
+        let (of_mesos, engine, node) =
+            (self.mesos.container_of_process(pid), self.engine.clone(), cx.node().clone());
+        cx.node().run(async move {
+            match of_mesos.await.ok()? {
+                Some(found) => Some(found),
+                None => members::container_of(&node, &engine, pid).await,
+            }
+        })
     }
 
     /// Returns the configuration of the proxy process for a Docker container.

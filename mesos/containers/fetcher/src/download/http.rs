@@ -5,6 +5,7 @@ use std::path::Path;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hyper::client::conn::http1;
+use mesos_api::FOR_TASK_HEADER;
 use reqwest::header::{ACCEPT, AUTHORIZATION, HOST, HeaderValue, PROXY_AUTHORIZATION, USER_AGENT};
 use reqwest::redirect::Policy;
 use reqwest::{Body, Certificate, Client, Response};
@@ -45,7 +46,7 @@ pub(super) async fn get(
         let failed = |source| DownloadError::CaFile { path: path.clone(), source };
         client = client.tls_certs_merge(certificates(path).map_err(failed)?);
     }
-    let mut request = client.build()?.get(url.clone());
+    let mut request = client.build()?.get(url.clone()).header(FOR_TASK_HEADER, "1");
     if let Some(login) = login {
         request = request.header(AUTHORIZATION, basic(login)?);
     }

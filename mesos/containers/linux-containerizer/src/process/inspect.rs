@@ -9,8 +9,10 @@ use mesos_containerizer_api::Id;
 
 use super::ContainerizerProcess;
 use crate::ContainerError;
+use crate::ancestry::lineage;
 use crate::isolator::Subject;
 use crate::usage::Processes;
+use crate::watch::Identity;
 
 /// The maximum number of inspection threads and of inspections per batch. Reading a few kernel files is
 /// cheaper than waking a thread.
@@ -44,6 +46,22 @@ impl ContainerizerProcess {
         self.inspect(cx, move || {
             isolation.status(&subject, &mut status);
             status
+        })
+    }
+
+    /// Finds the closest supervisor among the ancestors of a process. Orphans are reparented to their supervisor.
+    pub(crate) fn container_of_process(
+        &self,
+        cx: &Context<Self>,
+        pid: u32,
+    ) -> Future<Option<v1::ContainerId>> {
+        let supervisors = self.containers.iter().filter_map(|(id, it)| Some((it.process()?, id.clone())));
+        let supervisors: Vec<_> = supervisors.collect();
+        cx.node().run_blocking(move || {
+            lineage(pid).find_map(|ancestor| {
+                let process = Identity { pid: ancestor.pid, start_ticks: ancestor.start_ticks };
+                supervisors.iter().find(|(supervisor, _)| *supervisor == process).map(|(_, id)| id.to_wire())
+            })
         })
     }
 

@@ -4,11 +4,10 @@ use std::collections::HashSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use futures::FutureExt;
-use libprocess::Upid;
+use futures::future::OptionFuture;
 use libprocess::http::{AccessPolicy, MessageOrigin, Reach, Verdict};
 
-use super::{Caller, Gate};
+use super::Gate;
 use crate::network::is_on_this_machine;
 
 /// The number of remembered peers at which older entries are dropped.
@@ -33,37 +32,40 @@ impl Gate {
             if matches!(verdict, Verdict::Accept) {
                 self.forget_plain(origin.from.address());
             }
-            return Some(verdict);
+            if self.is_closed() || !matches!(verdict, Verdict::Reject(_)) {
+                return Some(verdict);
+            }
         }
         if !self.is_closed() {
+            self.note_sender(origin);
             return None;
         }
-        let is_forwarded = origin.is_forwarded;
-        if let Some(caller) = self.lookup(origin.connection).and_then(|lookup| lookup.peek()) {
-            return Some(
-                self.judge(caller, origin.from, origin.name, is_forwarded)
-                    .map_or_else(Verdict::Reject, |()| Verdict::Accept),
-            );
-        }
-        let (gate, from, name) = (Arc::clone(self), origin.from.clone(), origin.name.to_owned());
-        let judged =
-            self.caller(origin.connection).map(move |caller| gate.judge(&caller, &from, &name, is_forwarded));
-        Some(Verdict::Pending(judged.boxed()))
+        Some(self.judge_by_connection(origin))
     }
 
-    fn judge(
-        &self,
-        caller: &Caller,
-        from: &Upid,
-        name: &str,
-        is_forwarded: bool,
-    ) -> Result<(), &'static str> {
-        if !caller.is_admitted(is_forwarded) {
-            mesos_auth::log_rejection(from, name, caller.advice());
-            return Err(caller.advice());
+    fn judge_by_connection(self: &Arc<Self>, origin: &MessageOrigin<'_>) -> Verdict {
+        let (sender, is_forwarded) = (origin.from.address(), origin.is_forwarded);
+        let caller = self.lookup(origin.connection).and_then(|lookup| lookup.peek());
+        let as_executor =
+            || self.executor_sender(origin.connection, sender, origin.name).filter(|_| !is_forwarded);
+        if caller.is_some_and(|caller| caller.is_admitted(is_forwarded))
+            || as_executor().is_some_and(|admission| matches!(admission.peek(), Some(Some(_))))
+        {
+            self.expect_plain(sender);
+            return Verdict::Accept;
         }
-        self.expect_plain(from.address());
-        Ok(())
+        let (gate, from, name) = (Arc::clone(self), origin.from.clone(), origin.name.to_owned());
+        let (caller, as_executor) = (self.caller(origin.connection), as_executor().cloned());
+        Verdict::Pending(Box::pin(async move {
+            let caller = caller.await;
+            if !caller.is_admitted(is_forwarded) && OptionFuture::from(as_executor).await.flatten().is_none()
+            {
+                mesos_auth::log_rejection(&from, &name, caller.advice());
+                return Err(caller.advice());
+            }
+            gate.expect_plain(sender);
+            Ok(())
+        }))
     }
 
     /// Notes that the node at an address has no certificate.
@@ -96,7 +98,7 @@ impl Gate {
         let is_local = is_on_this_machine(to.ip());
         if self.is_plain(to) || is_local && mesos_os::owns_every_daemon() {
             Reach::Plain
-        } else if is_local || !self.is_closed() || self.trusted.contains(to.ip()) {
+        } else if is_local || !self.is_closed() || self.trusts(to.ip()) {
             Reach::Either
         } else {
             Reach::Encrypted

@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use futures::FutureExt;
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, OptionFuture};
 use libprocess::Failure;
 use libprocess::http::{Authentication, Authenticator, Request, Validity, basic_credentials};
 use mesos_auth::{MemberAuthenticator, ON_BEHALF_OF, Role, relayed_principal};
 
+use super::executors::accepts_tokens;
 use super::{Caller, Gate, Stage};
 use crate::access;
 use crate::security::{REALM, bearer_token};
@@ -37,7 +38,8 @@ impl Entrance {
 
     async fn judge(&self, request: &Request) -> Result<Authentication, Failure> {
         let has_secret = has_secret(request);
-        if let Some(tokens) = self.gate.tokens.get().filter(|_| bearer_token(request).is_some())
+        if let Some(tokens) =
+            self.gate.tokens.get().filter(|_| bearer_token(request).is_some() && accepts_tokens(request))
             && let executor @ Authentication::Authenticated(_) = tokens.authenticate(request).await?
         {
             return Ok(executor);
@@ -49,8 +51,18 @@ impl Entrance {
             return self.principals.authenticate(request).await;
         }
         let caller = self.gate.caller(&request.connection).await;
-        if has_secret && (caller.socket.is_some() || caller.is_trusted) {
+        if has_secret && (caller.socket.is_some() || caller.is_trusted()) {
             return self.principals.authenticate(request).await;
+        }
+        if is_for_task(request) {
+            return Ok(Authentication::Forbidden(
+                "A fetch, an image pull or a check needs a credential".to_owned(),
+            ));
+        }
+        if !(has_secret || request.is_forwarded() || caller.is_admitted(false))
+            && let Some(executor) = OptionFuture::from(self.gate.executor(request)).await.flatten()
+        {
+            return Ok(Authentication::Authenticated(executor));
         }
         Ok(self.judge_by_connection(&caller, request))
     }
@@ -93,6 +105,13 @@ fn has_secret(request: &Request) -> bool {
         && basic_credentials(request).is_none_or(|(_, secret)| !secret.is_empty())
 }
 
+/// Returns whether a task has chosen the address of a request. Docker pulls images itself.
+fn is_for_task(request: &Request) -> bool {
+    let is_engine = |agent: &str| agent.starts_with("docker/") || agent.starts_with("containerd/");
+    request.headers.contains_key(mesos_api::FOR_TASK_HEADER)
+        || request.header("user-agent").is_some_and(is_engine)
+}
+
 fn challenge() -> String {
     format!("Basic realm=\"{REALM}\"")
 }
@@ -119,12 +138,16 @@ impl Authenticator for Entrance {
         let (gate, caller) = (Arc::clone(&self.gate), self.gate.caller(&request.connection));
         let (has_all_rights, is_forwarded) =
             (self.is_daemon_with_all_rights(request), request.is_forwarded());
-        // An agent's streams without an owner are those of its executors, which a lost connection would end.
-        let is_on_agent = gate.role == Role::Agent;
+        let executor = self.gate.executor(request);
+        let visit = self.gate.note_client(request);
         Some(Box::new(move || {
-            let stays = |caller: &Arc<Caller>| {
-                caller.is_admitted(is_forwarded) || is_on_agent && caller.socket.is_some()
-            };
+            if visit.as_ref().is_some_and(|visit| visit.is_dismissed()) {
+                return false;
+            }
+            // Each poll advances the look-up, and the stream stays until that has finished.
+            let may_be_executor =
+                || executor.clone().is_some_and(|it| !matches!(it.now_or_never(), Some(None)));
+            let stays = |caller: &Arc<Caller>| caller.is_admitted(is_forwarded) || may_be_executor();
             !gate.is_closed() || has_all_rights || caller.peek().is_none_or(stays)
         }))
     }

@@ -4,13 +4,13 @@
 
 mod cgroups;
 mod holder;
+mod namespaces;
 mod table;
 
-use std::collections::HashSet;
 use std::ffi::CString;
 use std::fs;
-use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
@@ -49,18 +49,27 @@ impl LocalPeer {
     /// Like [`connected`](Self::connected), for a socket in another network namespace. This reads all of `/proc`.
     #[must_use]
     pub fn connected_from_namespace(local: SocketAddr, peer: SocketAddr) -> Option<Self> {
-        let mut seen = HashSet::from([fs::read_link("/proc/self/ns/net").ok()?]);
-        let processes = fs::read_dir("/proc").ok()?.flatten().map(|entry| entry.path());
-        let socket = processes
-            .filter(|process| fs::read_link(process.join("ns/net")).is_ok_and(|namespace| seen.insert(namespace)))
-            .find_map(|process| table::find_beside(&process, peer, Some(local)))?;
+        let mut namespaces = namespaces::with_address(peer.ip()).into_iter();
+        let socket = namespaces
+            .find_map(|processes| table::find_beside(&directory(*processes.first()?), peer, Some(local)))?;
         Some(Self { socket, holder: OnceLock::new() })
+    }
+
+    /// Returns whether a container on this machine has the address in a network namespace of its own. This reads all of
+    /// `/proc`.
+    #[must_use]
+    pub fn is_address_of_container(ip: IpAddr) -> bool {
+        let place = |process| cgroups::place(None, || holder::Holder::Process(process));
+        namespaces::with_address(ip)
+            .into_iter()
+            .flatten()
+            .any(|process| matches!(place(process), Place::Containers(_)))
     }
 
     /// Returns the socket that listens on `address` in the network namespace of a process.
     #[must_use]
     pub fn listening_beside(process: u32, address: SocketAddr) -> Option<Self> {
-        let socket = table::find_beside(Path::new(&format!("/proc/{process}")), address, None)?;
+        let socket = table::find_beside(&directory(process), address, None)?;
         Some(Self { socket, holder: OnceLock::new() })
     }
 
@@ -69,7 +78,8 @@ impl LocalPeer {
     #[must_use]
     pub fn of_process(process: u32, user: u32, accepted: Instant) -> Option<Self> {
         let (open_for, holder) = (accepted.elapsed(), holder::Holder::Process(process));
-        (age(process)? + TICK >= open_for).then(|| Self { socket: table::Socket::of_user(user), holder: holder.into() })
+        (age(process)? + TICK >= open_for)
+            .then(|| Self { socket: table::Socket::of_user(user), holder: holder.into() })
     }
 
     /// Returns the ID of the user who has created the socket.
@@ -121,8 +131,12 @@ pub fn owner_credential_directories() -> Vec<PathBuf> {
     Vec::new()
 }
 
+fn directory(process: u32) -> PathBuf {
+    format!("/proc/{process}").into()
+}
+
 fn age(process: u32) -> Option<Duration> {
-    let stat = fs::read(format!("/proc/{process}/stat")).ok()?;
+    let stat = fs::read(directory(process).join("stat")).ok()?;
     let stat = String::from_utf8_lossy(&stat);
     let ticks: f64 = stat.rsplit_once(')')?.1.split_whitespace().nth(START_TIME_FIELD)?.parse().ok()?;
     let uptime: f64 = fs::read_to_string("/proc/uptime").ok()?.split_whitespace().next()?.parse().ok()?;

@@ -2,6 +2,7 @@
 //!
 //! The HTTP client's own policy compares each location only with the previous one.
 
+use mesos_api::FOR_TASK_HEADER;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, LOCATION};
 use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, Url};
 
@@ -13,7 +14,7 @@ const REDIRECTS_MAX: usize = 10;
 pub(super) async fn follow(client: &Client, request: RequestBuilder) -> Result<Response, RegistryError> {
     // A redirect target's URL can contain a signature.
     let failed = |error: reqwest::Error| RegistryError::Connection(HttpError(error.without_url()));
-    let mut request = request.build().map_err(failed)?;
+    let mut request = request.header(FOR_TASK_HEADER, "1").build().map_err(failed)?;
     let origin = request.url().origin();
     for _ in 0..=REDIRECTS_MAX {
         let copy = request.try_clone();

@@ -61,7 +61,7 @@ fn holds(pid: u32, socket: &Path) -> io::Result<bool> {
     Ok(false)
 }
 
-fn numbers_in(directory: &str) -> io::Result<Vec<u32>> {
+pub(super) fn numbers_in(directory: &str) -> io::Result<Vec<u32>> {
     Ok(fs::read_dir(directory)?
         .flatten()
         .filter_map(|entry| entry.file_name().to_str()?.parse().ok())

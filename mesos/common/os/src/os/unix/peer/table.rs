@@ -44,7 +44,11 @@ pub(super) fn find_beside(process: &Path, address: SocketAddr, peer: Option<Sock
 
 /// Returns the socket at `address` that is connected to `peer`, or that listens if there is no peer.
 pub(super) fn find(address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
-    let found = if has_diagnostics() { ask_kernel(address, peer) } else { read_proc(Path::new("/proc"), address, peer) };
+    let found = if has_diagnostics() {
+        ask_kernel(address, peer)
+    } else {
+        read_proc(Path::new("/proc"), address, peer)
+    };
     // For a connection that does not exist, the kernel returns the port's listener. A closed socket has no inode, and
     // can report user 0.
     found.filter(|socket| socket.is_listening == peer.is_none() && socket.inode != 0)
