@@ -22,6 +22,7 @@ use crate::args::{Login, Master};
 use crate::leader::Leader;
 use crate::leader::usable_redirect;
 use crate::output::plain;
+use crate::transport;
 
 /// Maximum size of a response body.
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -157,14 +158,7 @@ impl Api {
         address: Address,
         response_timeout: Duration,
     ) -> Self {
-        Self {
-            client: Client::builder().tls_from_environment().build(),
-            login: Login::default(),
-            address,
-            role,
-            flag,
-            response_timeout,
-        }
+        Self { client: transport::client(), login: Login::default(), address, role, flag, response_timeout }
     }
 
     /// Returns this client with the credentials from `login`.
@@ -418,7 +412,8 @@ impl Api {
         Ok(chunk.transpose().map_err(cause).with_context(cut)?.map(Vec::from))
     }
 
-    async fn request(
+    /// Sends one request, and returns the response whatever its status.
+    pub(crate) async fn request(
         &self,
         method: Method,
         path: &str,
@@ -426,17 +421,28 @@ impl Api {
         body: impl Into<Body>,
     ) -> anyhow::Result<ClientResponse> {
         headers.extend(self.authorization_header()?);
+        // A job server has no streams.
+        if let Some(token) = self.login.token().filter(|_| !path.starts_with("/jobs/")) {
+            crate::stored_login::presentation::keep_presenting(
+                &self.client,
+                self.address.url("/api/v1"),
+                &token,
+            );
+        }
         let url = self.address.url(path);
         match timeout(self.response_timeout, self.client.request(method, &url, headers, body)).await {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(error @ ClientError::Connect { .. })) => {
-                Err(cause(error).context(RequestError::Unreachable(format!("cannot reach {}", self.name()))))
+                let how =
+                    if transport::has_login() { " with the TLS certificate of 'mesos login'" } else { "" };
+                Err(cause(error)
+                    .context(RequestError::Unreachable(format!("cannot reach {}{how}", self.name()))))
             }
             Ok(Err(error)) => {
-                let hint = if url.starts_with("http:") {
-                    " (if it requires TLS, set MESOS_CONFIG)"
-                } else {
+                let hint = if self.may_use_tls() {
                     " (after a TLS alert, check whether the certificate is revoked or expired)"
+                } else {
+                    " (if it requires TLS, run 'mesos login' or set MESOS_CONFIG)"
                 };
                 Err(anyhow::anyhow!("{}{hint}", cause(error))
                     .context(RequestError::NoResponse(format!("{} did not respond", self.name()))))
@@ -474,7 +480,9 @@ impl Api {
                     plain(reason)
                 )));
             }
+            let advice = self.error_text(response).await.unwrap_or_default();
             let problem = match self.login.credential() {
+                _ if advice.contains("'mesos login'") => &format!("requires authentication: {advice}"),
                 Some(credential) if credential.secret.is_empty() => {
                     "requires a secret: pass --secret or set MESOS_SECRET"
                 }
@@ -541,6 +549,17 @@ impl Api {
 
     pub(crate) fn url(&self, path: &str) -> String {
         self.address.url(path)
+    }
+
+    /// Returns whether requests may use TLS.
+    pub(crate) fn may_use_tls(&self) -> bool {
+        transport::has_login() || self.url("").starts_with("https:")
+    }
+
+    /// Returns whether the daemon responds without TLS.
+    pub(crate) async fn accepts_plaintext(&self) -> bool {
+        let url = format!("http://{}/health", self.address.authority());
+        Self { client: Client::new(), ..self.clone() }.probe(&url).await == Some(StatusCode::OK)
     }
 
     /// Returns the status of a GET request without a password, or `None` if there is no response.

@@ -112,10 +112,10 @@ pub(crate) enum Command {
     /// Back up or restore the registry and the job log
     #[command(subcommand, after_help = examples::BACKUP)]
     Backup(backup::Backup),
-    /// Create certificates and credentials, and check a cluster's security
+    /// Make tokens and certificates, and check a cluster's security
     #[command(subcommand, after_help = examples::security::ALL)]
     Security(security::Security),
-    /// Log in with an OpenID Connect provider
+    /// Log in with a token or an OpenID Connect provider, or open the web UI
     #[command(after_help = examples::security::LOGIN)]
     Login(join::Login),
     /// Store secrets for the tasks of a role
@@ -245,9 +245,10 @@ impl Args {
             );
             return Err(clap::Error::raw(ErrorKind::InvalidSubcommand, text));
         }
-        // `mesos security init` creates the file that `MESOS_CONFIG` may already name.
+        // These create the file that `MESOS_CONFIG` may already name.
         let is_init = arguments.get(1..3).is_some_and(|words| words == ["security", "init"]);
-        let loaded = if is_init { Ok(Config::default()) } else { Config::load() };
+        let is_login = arguments.get(1).is_some_and(|word| word == "login");
+        let loaded = if is_init || is_login { Ok(Config::default()) } else { Config::load() };
         let config = loaded.map_err(|problem| {
             match command.try_get_matches_from_mut(&arguments) {
                 // --help and --version work even if the config file is invalid.

@@ -12,6 +12,7 @@ mod explain;
 mod files;
 mod images;
 mod job;
+mod join;
 mod launcher;
 mod list;
 mod local;
@@ -54,9 +55,10 @@ use crate::temporary::Temporary;
 pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
     if !matches!(command, Command::Login(_)) {
         crate::stored_login::keep_fresh().await;
+        join::renewal::renew_if_due().await;
     }
     match command {
-        Command::Login(args) => login::login(args.provider).await?,
+        Command::Login(args) => join::login(args).await?,
         Command::Run(args) => return run::run(args, directory).await,
         Command::Agents(Agents { change: Some(ChangeAgents::Gone(args)), .. }) => {
             operations::gone(args).await?

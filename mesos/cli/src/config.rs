@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Arg, Command};
 use libprocess::tls::{self, Settings};
+use mesos_authority::Joined;
 use serde::Deserialize;
 use stout::flags::Presets;
 
@@ -33,6 +34,8 @@ pub(crate) struct Config {
     pub(crate) role: Option<String>,
     /// The user that tasks on an existing cluster run as.
     pub(crate) user: Option<String>,
+    /// The directory with the certificate from `mesos login TOKEN`, relative to the configuration file.
+    pub(crate) login_dir: Option<PathBuf>,
     /// Enables TLS. The paths are relative to the configuration file.
     ca_file: Option<PathBuf>,
     cert_file: Option<PathBuf>,
@@ -63,6 +66,7 @@ impl Config {
         match std::fs::read_to_string(path) {
             Ok(text) => Self::parse(&text)
                 .and_then(|config| config.enable_tls(path).map(|()| config.relative_to(path)))
+                .and_then(Self::with_login)
                 .map_err(|problem| format!("{}: {problem}", path.display())),
             Err(error) if error.kind() == ErrorKind::NotFound && !must_exist => Ok(Self::default()),
             Err(error) => Err(format!("cannot read {}: {error}", path.display())),
@@ -71,7 +75,8 @@ impl Config {
 
     fn relative_to(mut self, path: &Path) -> Self {
         let path = mesos_os::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-        for file in [&mut self.token_file, &mut self.ca_file, &mut self.cert_file].into_iter().flatten() {
+        let files = [&mut self.token_file, &mut self.login_dir, &mut self.ca_file, &mut self.cert_file];
+        for file in files.into_iter().flatten() {
             *file = path.parent().unwrap_or(&path).join(&*file);
         }
         self
@@ -102,10 +107,25 @@ impl Config {
         Ok(())
     }
 
+    /// Takes the default masters from the login, which follows changes of the cluster, and enables its certificate.
+    fn with_login(mut self) -> Result<Self, String> {
+        let Some(directory) = &self.login_dir else { return Ok(self) };
+        let joined = Joined::read(directory).map_err(|error| format!("login_dir: {error}"))?;
+        self.master = self.master.or(joined.map(|it| it.masters.join(",")).filter(|it| !it.is_empty()));
+        let lists = [&self.master, &self.agent, &self.job_server].into_iter().flatten();
+        let named = lists.flat_map(|list| list.split(',')).filter_map(|it| it.trim().parse::<Address>().ok());
+        crate::transport::use_login(directory, named.map(|it| it.authority().to_owned()).collect())
+            .map_err(|problem| format!("login_dir: {problem}"))?;
+        Ok(self)
+    }
+
     fn enable_tls(&self, path: &Path) -> Result<(), String> {
         let files = [&self.ca_file, &self.cert_file, &self.key_file, &self.revoked_file];
         if files.iter().all(|file| file.is_none()) {
             return Ok(());
+        }
+        if self.login_dir.is_some() {
+            return Err("login_dir excludes ca_file, cert_file, key_file and revoked_file".to_owned());
         }
         if self.cert_file.is_some() != self.key_file.is_some() {
             return Err("cert_file and key_file must be set together".to_owned());

@@ -17,6 +17,7 @@ mod connection_failures;
 mod daemon;
 mod follow;
 mod leader;
+mod local_master;
 mod os;
 mod output;
 mod release;
@@ -24,6 +25,7 @@ mod sandbox;
 mod short_id;
 mod stored_login;
 mod temporary;
+mod transport;
 mod work_dir;
 
 use std::process::ExitCode;

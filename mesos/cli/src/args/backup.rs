@@ -26,6 +26,9 @@ pub(crate) struct Save {
     /// Copy only this part
     #[arg(long, value_name = "PART")]
     pub(crate) only: Option<Part>,
+    /// Also copy the authority that this machine's master holds. Its key gives full access to the cluster
+    #[arg(long)]
+    pub(crate) with_authority: bool,
     #[command(flatten)]
     pub(crate) server: Server,
 }
@@ -48,7 +51,10 @@ pub(crate) struct Restore {
     /// Restore the job log into this --work_dir of a job server
     #[arg(long, value_name = "DIR", group = "target")]
     pub(crate) jobs_work_dir: Option<PathBuf>,
-    /// Rename an existing log to NAME.before-restore-N, instead of failing
+    /// Also restore the authority. Do that on one master only
+    #[arg(long, requires = "master_work_dir", conflicts_with = "offline_copy")]
+    pub(crate) with_authority: bool,
+    /// Rename an existing log or authority to NAME.before-restore-N, instead of failing
     #[arg(long)]
     pub(crate) force: bool,
     /// Only show what the copy would bring back or undo. The daemons may be running

@@ -423,8 +423,9 @@ pub(super) const BACKUP: &str = "Examples:
 pub(super) const BACKUP_SAVE: &str = "Examples:
   mesos backup save /backup/mesos-monday
   mesos backup save /backup/registry --only registry
+  mesos backup save /backup/mesos-monday --with-authority
 
-The certificate authority and the data in volumes are not included.";
+The data in volumes is not included.";
 
 pub(super) const BACKUP_RESTORE: &str = "Examples:
   mesos backup restore /backup/mesos-monday --master-work-dir /var/lib/mesos --dry-run

@@ -43,7 +43,7 @@ pub(crate) struct Run {
     /// URI to fetch into the sandbox before the command runs; can be repeated
     #[arg(long = "uri", value_name = "URI")]
     pub(crate) uris: Vec<String>,
-    /// User to run the command as. Defaults to the user in the configuration file, or the image's, or the current user
+    /// User to run the command as. Defaults to the user in the configuration file, or the image's, or the current user. After 'mesos login', 'nobody' replaces a current user other than root
     #[arg(long)]
     pub(crate) user: Option<String>,
     /// Role to request resources for. Defaults to the role of the volumes, or else to the one in the
@@ -74,6 +74,9 @@ pub(crate) struct Run {
     /// The framework's user, if the configuration file sets one.
     #[arg(skip)]
     pub(crate) default_user: Option<String>,
+    /// Whether the master is that of `mesos login`, whose agents rarely have the accounts of a workstation.
+    #[arg(skip)]
+    is_of_login: bool,
 }
 
 impl Run {
@@ -94,7 +97,17 @@ impl Run {
             self.role = self.role.take().or_else(|| config.role.clone());
         }
         self.default_user = config.user.clone().filter(|_| self.master.is_some());
+        let configured = config.master().and_then(|master| master.parse().ok());
+        self.is_of_login = config.login_dir.is_some() && self.master.is_some() && self.master == configured;
         Ok(())
+    }
+
+    /// Returns the user of the framework, which the command runs as unless it names another.
+    pub(crate) fn framework_user(&self) -> String {
+        self.default_user.clone().unwrap_or_else(|| match mesos_os::user_name() {
+            own if self.is_of_login && own != "root" => "nobody".to_owned(),
+            own => own,
+        })
     }
 
     fn check_volumes(&self) -> Result<(), String> {

@@ -1,5 +1,8 @@
 //! Arguments of `mesos security`.
 
+pub(crate) mod close;
+pub(crate) mod tokens;
+
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -9,6 +12,7 @@ use mesos_access::Action;
 use mesos_auth::Role;
 use mesos_daemon::security::DEFAULT_DIRECTORY;
 
+use self::tokens::{Location, TakeOver, Token, Tokens};
 use super::examples::security as examples;
 use super::{List, Login, Master};
 use crate::address::Address;
@@ -17,6 +21,15 @@ use crate::leader::Leader;
 /// Subcommands of `mesos security`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Security {
+    /// Make a token with which a daemon, an operator or a framework joins the cluster
+    #[command(after_help = examples::TOKEN)]
+    Token(Token),
+    /// List the tokens that are still valid, or withdraw one
+    #[command(after_help = examples::TOKENS)]
+    Tokens(Tokens),
+    /// Make this machine's master hold the authority, after the loss of the one that had it
+    #[command(after_help = examples::TAKE_OVER)]
+    TakeOver(TakeOver),
     /// Create a certificate authority and the files for --profile=secure
     #[command(after_help = examples::INIT)]
     Init(Init),
@@ -63,7 +76,7 @@ pub(crate) enum Security {
     #[command(after_help = examples::TEAMS)]
     Teams {
         #[command(flatten)]
-        directory: Directory,
+        location: Location,
         /// Print JSON
         #[arg(long)]
         json: bool,
@@ -90,7 +103,7 @@ pub(crate) enum Security {
     #[command(after_help = examples::LIST)]
     List {
         #[command(flatten)]
-        directory: Directory,
+        location: Location,
         /// Print JSON
         #[arg(long)]
         json: bool,
@@ -101,6 +114,9 @@ pub(crate) enum Security {
     /// Report the weaknesses of a running cluster and how to fix them
     #[command(after_help = examples::CHECK)]
     Check(Check),
+    /// Close an upgraded cluster, without a restart
+    #[command(after_help = examples::CLOSE)]
+    Close(close::Close),
     /// Explain whether the ACLs allow an action
     #[command(after_help = examples::CAN)]
     Can(Can),
@@ -283,7 +299,7 @@ pub(crate) struct Step {
 
 #[derive(Debug, Args)]
 pub(crate) struct Directory {
-    /// Directory of the certificate authority
+    /// Directory of the certificate authority. If the default does not exist, that of this machine's master is used
     #[arg(long, alias = "security_dir", env = "MESOS_SECURITY_DIR", default_value = DEFAULT_DIRECTORY, hide_env_values = true)]
     pub(crate) dir: PathBuf,
 }
@@ -373,6 +389,9 @@ pub(crate) struct Rotate {
     /// Also replace the agents' keys for executor tokens. Tokens of the previous key stay valid
     #[arg(long)]
     pub(crate) jwt_key: bool,
+    /// Replace the hosts in the certificate of the one that is named, such as those of all job servers
+    #[arg(long, value_name = "HOST[,HOST]", requires = "names", conflicts_with_all = ["secrets", "jwt_key"])]
+    pub(crate) host: Option<String>,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
     #[command(flatten)]

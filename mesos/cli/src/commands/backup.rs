@@ -3,13 +3,15 @@
 //! A backup is a directory with a manifest and a complete replica of each log. Restoring writes a log with one
 //! entry on every machine: the copy's contents, with a mark that the cluster has outlived them.
 
+mod access;
+mod authority;
 mod logs;
 mod preview;
 mod restore;
 mod save;
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 use mesos_log::{StorageError, offline};
@@ -36,6 +38,9 @@ struct Manifest {
     version: String,
     /// The size of the entries of each log, by its directory.
     logs: BTreeMap<String, u64>,
+    /// Whether the cluster was closed. Those of release 0.1.3, whose backups lack this, were not.
+    #[serde(default)]
+    closed: bool,
 }
 
 impl Part {
@@ -53,6 +58,14 @@ impl Part {
             Self::Jobs => "the job log",
         }
     }
+}
+
+/// Renames a directory that a restore replaces, and returns its new name.
+fn move_aside(directory: &Path) -> Result<PathBuf> {
+    let mut names = (1..=u32::MAX).map(|number| directory.with_extension(format!("before-restore-{number}")));
+    let unused = names.find(|name| !name.exists()).context("no name is free for the previous directory")?;
+    std::fs::rename(directory, &unused)?;
+    Ok(unused)
 }
 
 /// Reads a whole log, which verifies its checksums, and returns the size of its entries.

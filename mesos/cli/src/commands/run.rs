@@ -12,7 +12,6 @@ use std::time::Duration;
 use anyhow::{Context as _, bail};
 use executor_filter::ExecutorFilter;
 use futures::stream::{self, StreamExt as _};
-use libprocess::Node;
 use mesos_api::v1::framework_info::{Capability, capability};
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo, TaskId, TaskInfo, TaskStatus};
 use mesos_local::{Cluster, StartError};
@@ -23,6 +22,7 @@ use tokio::sync::mpsc;
 use volumes::Volumes;
 
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
+use super::launcher::expiry::{Expiry, FAILOVER_TIMEOUT};
 use super::launcher::waits::Waits;
 use super::launcher::{
     KILL_INTERVAL, LIMITS_OMITTED, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown,
@@ -43,9 +43,6 @@ const FORCED_TEARDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Maximum time that a blocked standard error delays a forced exit.
 const FORCED_REPORT_TIMEOUT: Duration = Duration::from_millis(250);
-
-/// Time that the master waits for this framework to reconnect before it kills the task.
-const FAILOVER_TIMEOUT: Duration = Duration::from_secs(10);
 
 const REJECTION_RETRY_DELAY: Duration = Duration::from_secs(1);
 
@@ -123,7 +120,7 @@ async fn check_certificate_is_accepted(master: &Api) -> anyhow::Result<()> {
         let error = master.require_master().await.err()?;
         matches!(error.downcast_ref(), Some(RequestError::NoResponse(_))).then_some(error)
     };
-    if !master.url("/").starts_with("https:") || rejection().await.is_none() {
+    if !master.may_use_tls() || rejection().await.is_none() {
         return Ok(());
     }
     // It may just have exited.
@@ -155,7 +152,7 @@ async fn follow(
         Ok(found) => found,
         Err(error) => return Outcome { status: Err(error), forced: false },
     };
-    let node = match Node::builder().start().await.context("cannot listen on the loopback address") {
+    let node = match crate::transport::scheduler_node().await {
         Ok(node) => node,
         Err(error) => return Outcome { status: Err(error), forced: false },
     };
@@ -166,8 +163,7 @@ async fn follow(
     let launcher = if args.master.is_some() { launcher.with_optional_limits(api.clone()) } else { launcher };
     let role = volumes.as_ref().map(|it| it.role.as_str()).or(args.role.as_deref()).unwrap_or("*");
     waits.set_role(role);
-    let mut info =
-        framework("mesos run", role, &args.default_user.clone().unwrap_or_else(mesos_os::user_name));
+    let mut info = framework("mesos run", role, &args.framework_user());
     // A temporary cluster's agent never restarts.
     info.checkpoint = Some(args.master.is_some());
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
@@ -175,7 +171,9 @@ async fn follow(
     config.answer_wait_max = args.timeout;
     config.credential = args.login.credential();
     config.token = args.login.token();
+    let expiry = args.master.as_ref().and_then(|_| Expiry::prepare(&mut config));
     let running = mesos_scheduler::start(&node, config, launcher);
+    let expiry = expiry.map(|expiry| expiry.watch(running.driver()));
     let mut follower = Follower {
         progress,
         waits,
@@ -198,6 +196,9 @@ async fn follow(
         forced: false,
     };
     let mut status = follower.follow(&running, events, volumes.as_ref(), interrupts).await;
+    if let (Err(_), Some(expiry)) = (&status, &expiry) {
+        expiry.explain_failure();
+    }
     let has_failed = !status.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS);
     match follower.drain(has_failed, interrupts).await {
         Some(code) if status.is_ok() => status = Ok(code),

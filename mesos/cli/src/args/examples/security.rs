@@ -1,9 +1,27 @@
 //! Examples of `mesos security`.
 
 pub(crate) const ALL: &str = "Examples:
-  mesos security init                                  for a cluster on this machine
-  mesos master --profile=secure --work_dir=/var/lib/mesos
+  mesos security token agent                           on the first master's machine
+  mesos security list
+  mesos security init                                  the files for --profile=secure
   mesos security check";
+
+pub(crate) const TOKEN: &str = "Examples:
+  mesos security token agent                           for --join, on any number of machines
+  mesos security token operator ann                    for 'mesos login'
+  mesos security token operator prometheus --read-only
+  mesos security token framework spark --user spark --output spark.token
+
+Run it on the machine of the master that holds the authority, which is the first one.";
+
+pub(crate) const TOKENS: &str = "Examples:
+  mesos security tokens
+  mesos security tokens --withdraw ID";
+
+pub(crate) const TAKE_OVER: &str = "Examples:
+  mesos security take-over
+
+Run it on one master only. Then remove the lost one with 'mesos security remove'.";
 
 pub(crate) const INIT: &str = "Examples:
   mesos security init                                  for a cluster on this machine
@@ -22,6 +40,7 @@ pub(crate) const ADD_PRINCIPAL: &str = "Examples:
 pub(crate) const ROTATE: &str = "Examples:
   mesos security rotate                                renew all certificates
   mesos security rotate admin --secrets                also replace the password
+  mesos security rotate jobs --host 10.0.0.1,10.0.0.4  move the job servers that share a directory
 
 Daemons reload changed files within a second.";
 
@@ -37,11 +56,13 @@ pub(crate) const CATCH_UP: &str = "Examples:
 Changes in this copy that the cluster does not have are dropped, except revocations.";
 
 pub(crate) const LOGIN: &str = "Examples:
+  mesos login TOKEN                                    with a token from 'mesos security token operator'
+  mesos login --ui                                     then open the web UI
   mesos login --issuer https://login.example/realms/staff --client-id mesos
   mesos login                                          again, with the same provider
   mesos login --logout
 
-The other commands then send the token, and refresh it.";
+The other commands then use that login, and renew it.";
 
 pub(crate) const REMOVE: &str = "Examples:
   mesos security remove a3.example";
@@ -112,3 +133,8 @@ pub(crate) const LIST_SECRETS: &str = "Examples:
 
 pub(crate) const REMOVE_SECRET: &str = "Examples:
   mesos secrets remove db-password";
+
+pub(crate) const CLOSE: &str = "Examples:
+  mesos security close --dry-run
+  mesos security close --trusted-networks 10.0.5.7,10.0.6.0/24
+  mesos security close --master zk://10.0.0.1:2181/mesos --job-server 10.0.0.2:5052";

@@ -8,10 +8,10 @@ use anyhow::{Context, Result, bail, ensure};
 use mesos_log::{StorageError, offline};
 
 use super::logs::{Contents, read_log, write_log};
-use super::{FORMAT, MANIFEST, Manifest, entry_bytes, preview};
+use super::{FORMAT, MANIFEST, Manifest, access, authority, entry_bytes, move_aside, preview};
 use crate::args::backup::{Part, Restore};
 use crate::os::copy_owner;
-use crate::output::{line, plain};
+use crate::output::{line, note, plain};
 
 const MANIFEST_BYTES_MAX: u64 = 64 << 10;
 
@@ -37,6 +37,10 @@ pub(super) async fn restore(args: &Restore) -> Result<()> {
             read_log(&source, part).await.with_context(|| format!("cannot read {}", source.display()))?;
         copies.push((part, work_dir, contents));
     }
+    let authority_target = args.master_work_dir.as_ref().filter(|_| args.with_authority);
+    if let Some(work_dir) = authority_target {
+        authority::check(&args.directory, work_dir, args.force || args.dry_run)?;
+    }
     let origin = manifest.as_ref().map_or("the offline copy".to_owned(), |manifest| plain(&manifest.created));
     for (part, work_dir, contents) in &copies {
         let limit = if args.dry_run { usize::MAX } else { LINES_MAX };
@@ -47,6 +51,10 @@ pub(super) async fn restore(args: &Restore) -> Result<()> {
     }
     for (part, work_dir, contents) in copies {
         let target = work_dir.join(part.directory());
+        stout::fs::create_dir_durable(work_dir)?;
+        // This comes first, so that an interruption cannot leave a log without the record.
+        access::record(part, work_dir, manifest.as_ref().map(|manifest| manifest.closed))
+            .with_context(|| format!("cannot write to {}", work_dir.display()))?;
         let replaced = install(part, mark_outdated(contents), work_dir, &target)
             .await
             .with_context(|| format!("cannot restore {} to {}", part.describe(), target.display()))?;
@@ -54,6 +62,16 @@ pub(super) async fn restore(args: &Restore) -> Result<()> {
         if let Some(replaced) = replaced {
             line(&format!("the previous log is now {}", replaced.display()))?;
         }
+    }
+    if let Some(work_dir) = authority_target {
+        let replaced =
+            authority::restore(&args.directory, work_dir).context("cannot restore the authority")?;
+        line(&format!("restored the authority of {origin}"))?;
+        if let Some(replaced) = replaced {
+            line(&format!("the previous authority is now {}", replaced.display()))?;
+        }
+    } else if args.master_work_dir.is_some() && authority::is_in(&args.directory) {
+        note("note: if the authority is lost as well, pass --with-authority on one master");
     }
     Ok(())
 }
@@ -129,7 +147,6 @@ fn check_target(log: &Path, may_replace: bool) -> Result<()> {
 
 /// Puts a log with this entry at `target`, and returns the new name of what was there.
 async fn install(part: Part, entry: Vec<u8>, work_dir: &Path, target: &Path) -> Result<Option<PathBuf>> {
-    stout::fs::create_dir_durable(work_dir)?;
     let staging = tempfile::Builder::new().prefix(".restore-").tempdir_in(work_dir)?;
     mesos_os::set_mode(staging.path(), 0o700)?;
     write_log(staging.path(), part, entry).await?;
@@ -142,11 +159,4 @@ async fn install(part: Part, entry: Vec<u8>, work_dir: &Path, target: &Path) -> 
     fs::rename(staging.path(), target)?;
     stout::fs::sync_dir(work_dir)?;
     Ok(replaced)
-}
-
-fn move_aside(log: &Path) -> Result<PathBuf> {
-    let mut names = (1..=u32::MAX).map(|number| log.with_extension(format!("before-restore-{number}")));
-    let unused = names.find(|name| !name.exists()).context("no name is free for the previous log")?;
-    fs::rename(log, &unused)?;
-    Ok(unused)
 }

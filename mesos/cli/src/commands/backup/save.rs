@@ -9,18 +9,24 @@ use mesos_api::ContentType;
 use serde_json::json;
 
 use super::logs::write_log;
-use super::{FORMAT, MANIFEST, Manifest, entry_bytes};
+use super::{FORMAT, MANIFEST, Manifest, access, authority, entry_bytes};
 use crate::api::Api;
 use crate::args::Master;
 use crate::args::backup::{Part, Save};
 use crate::args::job::Server;
 use crate::commands::job::Client;
+use crate::commands::security::location;
 use crate::output::line;
 
 pub(super) async fn save(args: &Save) -> Result<()> {
     let target = &args.directory;
     ensure!(!target.exists(), "{} exists; a backup needs a new directory", target.display());
     let parts = args.only.map_or(vec![Part::Registry, Part::Jobs], |part| vec![part]);
+    let cannot_copy = "cannot copy the authority";
+    let held = match args.with_authority {
+        true => Some(location::default_directory(&args.server.master.master).await.context(cannot_copy)?),
+        false => None,
+    };
     let mut contents = Vec::new();
     for &part in &parts {
         let read = match part {
@@ -44,8 +50,13 @@ pub(super) async fn save(args: &Save) -> Result<()> {
         write_log(&log, *part, content).await.with_context(|| format!("cannot write {}", part.describe()))?;
         logs.insert(part.directory().to_owned(), entry_bytes(&log)?);
     }
+    if let Some(held) = &held {
+        authority::save(held, staging.path()).context(cannot_copy)?;
+    }
+    let closed = !access::is_open(&args.server.master).await;
     let created = httpdate::fmt_http_date(SystemTime::now());
-    let manifest = Manifest { format: FORMAT, created, version: env!("CARGO_PKG_VERSION").to_owned(), logs };
+    let manifest =
+        Manifest { format: FORMAT, created, version: env!("CARGO_PKG_VERSION").to_owned(), logs, closed };
     stout::fs::write_atomic(staging.path().join(MANIFEST), format!("{:#}\n", json!(manifest)).as_bytes())?;
     std::fs::rename(staging.path(), target).with_context(cannot_create)?;
     stout::fs::sync_dir(parent).with_context(cannot_create)?;
@@ -53,7 +64,8 @@ pub(super) async fn save(args: &Save) -> Result<()> {
     if args.server.json {
         return line(&json!(manifest).to_string());
     }
-    let saved: Vec<_> = parts.iter().map(|part| part.describe()).collect();
+    let saved: Vec<_> =
+        parts.iter().map(|part| part.describe()).chain(held.map(|_| "the authority")).collect();
     line(&format!("saved {} to {}", saved.join(" and "), target.display()))
 }
 

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Result, bail};
-use mesos_auth::SignedPolicy;
-use mesos_auth::authority::{Authority, Ca, Replacement};
+use mesos_authority::SignedPolicy;
+use mesos_authority::{Authority, Ca, Replacement};
 use mesos_daemon::security::sync::Status;
 use tokio::time::{Instant, sleep};
 

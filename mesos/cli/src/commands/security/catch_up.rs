@@ -1,8 +1,8 @@
 //! `mesos security catch-up`.
 
 use anyhow::{Context, Result, bail};
-use mesos_auth::SignedPolicy;
-use mesos_auth::authority::{CatchUpError, Member};
+use mesos_authority::SignedPolicy;
+use mesos_authority::{CatchUpError, Member};
 
 use super::members::full_name;
 use super::{check, publish};

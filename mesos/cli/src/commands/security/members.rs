@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use anyhow::{Error, Result, bail, ensure};
 use libprocess::http::Certificate;
 use mesos_auth::Role;
-use mesos_auth::authority::{Authority, Grants, Member, Rotation};
+use mesos_authority::{Authority, Grants, Member, Rotation};
 use serde_json::{Value, json};
 
-use super::{check, publish};
+use super::{check, location, publish};
 use crate::args::security::{AddNode, AddPrincipal, Change, Daemons, Init, Publication, Rotate};
 use crate::output::{line, note, plain, print, table};
 
@@ -71,11 +71,14 @@ pub(super) async fn add_principal(args: AddPrincipal) -> Result<()> {
             "--role and --host apply only to a framework"
         ),
     }
+    if args.team.is_some() {
+        location::require_teams(&args.issuer.directory.dir)?;
+    }
     let mut authority = publish::open_current(&args.issuer.directory.dir, &args.publication).await?;
     let mut member = Member::principal(args.kind, &args.name, args.host.as_deref()).map_err(Error::msg)?;
     member.serves_operators = args.job_server;
     let roles = if args.roles.is_empty() { vec!["*".to_owned(), args.name] } else { args.roles };
-    let grants = Grants { users: args.users, roles, read_only: args.read_only };
+    let grants = Grants { users: args.users, roles, any_user: false, read_only: args.read_only };
     let bundle = match &args.team {
         Some(team) => authority.add_to_team(member, team, args.issuer.days)?,
         None => authority.add(member, &grants, args.issuer.days)?,
@@ -86,7 +89,15 @@ pub(super) async fn add_principal(args: AddPrincipal) -> Result<()> {
 
 pub(super) async fn rotate(args: &Rotate) -> Result<()> {
     let mut authority = publish::open_current(&args.issuer.directory.dir, &args.publication).await?;
-    let selected = select(&authority, &args.names)?;
+    let mut selected = select(&authority, &args.names)?;
+    if args.names.is_empty() {
+        selected.retain(|index| !authority.members()[*index].has_joined());
+    }
+    ensure!(
+        !selected.is_empty(),
+        "nothing to rotate: all members have their own keys, and renew their certificates"
+    );
+    ensure!(args.host.is_none() || selected.len() == 1, "--host applies to one member");
     let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key };
     let rotated = selected.into_iter().try_for_each(|index| {
         if authority.lacks_jwt_key(&authority.members()[index]) {
@@ -94,6 +105,9 @@ pub(super) async fn rotate(args: &Rotate) -> Result<()> {
                 true => "warning: rename this agent's jwt.key to jwt.key.previous before you copy, or its tasks fail",
                 false => "this agent must keep its own jwt.key, so copy over its directory without deleting it",
             });
+        }
+        if let Some(hosts) = &args.host {
+            authority.set_hosts(index, hosts)?;
         }
         let rotated = authority.rotate(index, rotation, args.issuer.days);
         rotated.map(|()| note(&format!("rotated {}", full_name(&authority.members()[index]))))
@@ -178,8 +192,13 @@ fn find(authority: &Authority, name: &str) -> Result<usize> {
 }
 
 pub(super) fn list(authority: &Authority, as_json: bool) -> Result<()> {
-    let members = authority.members().iter().map(|it| (it, authority.bundle(it).display().to_string()));
-    let is_renewed = |it: &Member| authority.delegated_validity().is_some() && it.is_daemon();
+    // A member that has joined has its files on its own machine.
+    let directory = |it: &Member| (!it.has_joined()).then(|| authority.bundle(it).display().to_string());
+    let members = authority.members().iter().map(|it| (it, directory(it)));
+    let is_renewed = |it: &Member| match it.is_daemon() {
+        true => authority.delegated_validity().is_some(),
+        false => it.has_joined() && it.role == Role::Operator,
+    };
     if as_json {
         let objects = members.map(|(it, path)| {
             json!({ "role": it.role, "name": it.name, "hosts": it.hosts, "expires": it.expires, "renewed": is_renewed(it), "directory": path })
@@ -188,7 +207,8 @@ pub(super) fn list(authority: &Authority, as_json: bool) -> Result<()> {
     }
     let expiry =
         |it: &Member| if is_renewed(it) { "renewed automatically".to_owned() } else { it.expires.clone() };
-    let rows: Vec<_> =
-        members.map(|(it, path)| [it.role.to_string(), it.name.clone(), expiry(it), path]).collect();
+    let rows: Vec<_> = members
+        .map(|(it, path)| [it.role.to_string(), it.name.clone(), expiry(it), path.unwrap_or_default()])
+        .collect();
     print(table(["ROLE", "NAME", "EXPIRES", "DIRECTORY"], &rows).as_bytes())
 }

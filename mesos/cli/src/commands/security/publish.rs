@@ -6,8 +6,9 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use libprocess::http::{Client, HeaderMap, Method, StatusCode};
 use libprocess::tls::Tls;
-use mesos_auth::authority::{Authority, Member};
-use mesos_auth::{Role, SignedPolicy};
+use mesos_auth::Role;
+use mesos_authority::SignedPolicy;
+use mesos_authority::{Authority, Member};
 use mesos_daemon::security::sync::{Comparison, POLICY_PATH, PUBLISH_PATH};
 
 use crate::args::security::{Change, Publication};

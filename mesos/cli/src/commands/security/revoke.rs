@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::Result;
 use libprocess::http::Certificate;
 use mesos_auth::Role;
-use mesos_auth::authority::{Authority, Member};
+use mesos_authority::{Authority, Member};
 use tokio::time::{Instant, sleep};
 
 use super::members::{full_name, select};

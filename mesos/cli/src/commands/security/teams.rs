@@ -2,13 +2,14 @@
 
 use anyhow::{Error, Result};
 use mesos_auth::Role;
-use mesos_auth::authority::{Authority, Member};
+use mesos_authority::{Authority, Member};
 
-use super::publish;
+use super::{location, publish};
 use crate::args::security::{AddTeam, Change, Membership};
 use crate::output::{line, note, plain, print, table};
 
 pub(super) async fn add(args: &AddTeam) -> Result<()> {
+    location::require_teams(&args.issuer.directory.dir)?;
     let mut authority = publish::open_current(&args.issuer.directory.dir, &args.publication).await?;
     let user = args.user.as_ref().unwrap_or(&args.name);
     authority.add_team(&args.name, user)?;
@@ -40,6 +41,7 @@ pub(super) async fn remove(name: &str, change: &Change) -> Result<()> {
 }
 
 pub(super) async fn join(args: &Membership) -> Result<()> {
+    location::require_teams(&args.change.directory.dir)?;
     let join_all =
         |it: &mut Authority| Ok(args.principals.iter().try_for_each(|name| it.join(&args.team, name))?);
     publish::change(&args.change, join_all).await
