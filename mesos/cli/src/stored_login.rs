@@ -1,12 +1,17 @@
 //! The tokens of `mesos login`, which are kept beside the configuration file, and their refresh.
 
-use std::fmt;
+pub(crate) mod lifetime;
+pub(crate) mod presentation;
+
 use std::fs::File;
 use std::path::PathBuf;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use mesos_daemon::security::oidc::{client, unverified_claims};
+use lifetime::Lifetime;
+use mesos_daemon::security::oidc::client::{Outcome, Refusal, Registration};
+use mesos_daemon::security::oidc::unverified_claims;
+use mesos_scheduler::Token;
 use serde::{Deserialize, Serialize};
 
 use crate::config::Config;
@@ -14,39 +19,42 @@ use crate::output::{note, plain};
 
 /// What replaces the extension of the configuration file in the name of the token's file.
 pub(crate) const TOKEN_EXTENSION: &str = "login-token";
-const FILE_BYTES_MAX: u64 = 1 << 20;
 /// A token is refreshed this long before it expires, or else after half of its lifetime.
-const MARGIN_SECONDS: f64 = 60.0;
+const MARGIN: Duration = Duration::from_secs(60);
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_secs(8);
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(10);
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Session {
     pub(crate) issuer: String,
     pub(crate) client_id: String,
+    pub(crate) client_secret: Option<String>,
     pub(crate) scope: String,
     pub(crate) token_endpoint: String,
     pub(crate) refresh_token: Option<String>,
 }
 
-/// A response of an OAuth endpoint.
-#[derive(Deserialize)]
-#[serde(untagged)]
-pub(crate) enum Response<T> {
-    Refused(Refusal),
-    Granted(T),
-}
-
-#[derive(Deserialize)]
-pub(crate) struct Refusal {
-    pub(crate) error: String,
-    error_description: Option<String>,
-}
-
-impl fmt::Display for Refusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&plain(self.error_description.as_ref().unwrap_or(&self.error)))
+impl Session {
+    pub(crate) fn client(&self) -> Registration<'_> {
+        Registration { id: &self.client_id, secret: self.client_secret.as_deref(), origin: None }
     }
+
+    /// Returns the token for the daemons. An access token may be a JWT for another service, which they must not see.
+    fn own_token<'a>(&self, tokens: &'a Tokens) -> Option<&'a String> {
+        let is_own = |token: &&String| {
+            let Some(claims) = unverified_claims(token) else { return false };
+            let audience = claims.get("aud").unwrap_or_default();
+            let audiences = audience.as_array().map_or(std::slice::from_ref(audience), Vec::as_slice);
+            claims.get("iss").is_some_and(|it| *it == *self.issuer)
+                && audiences.iter().any(|it| *it == *self.client_id)
+        };
+        tokens.identity.iter().chain([&tokens.access]).find(is_own)
+    }
+}
+
+pub(crate) fn describe(refusal: &Refusal) -> String {
+    plain(refusal.error_description.as_ref().unwrap_or(&refusal.error))
 }
 
 #[derive(Deserialize)]
@@ -89,32 +97,39 @@ impl Files {
         serde_json::from_slice(&bytes).with_context(|| format!("{} is invalid", self.session().display()))
     }
 
-    pub(crate) fn write(&self, session: &mut Session, tokens: Tokens) -> Result<()> {
-        session.refresh_token = tokens.refresh.or(session.refresh_token.take());
-        stout::fs::write_atomic(self.session(), &serde_json::to_vec(session)?)?;
-        let token = tokens.identity.unwrap_or(tokens.access);
-        unverified_claims(&token).context("the provider has sent no ID token; ask for the scope 'openid'")?;
+    fn write(&self, session: &Session) -> Result<()> {
+        Ok(stout::fs::write_atomic(self.session(), &serde_json::to_vec(session)?)?)
+    }
+
+    /// Replaces the stored login with a new one.
+    pub(crate) fn begin(&self, session: Session, tokens: Tokens) -> Result<()> {
+        let token = session.own_token(&tokens).cloned().context(
+            "the provider has sent no ID token with this issuer and the client's ID as its audience; ask for the scope \
+             'openid'",
+        )?;
+        self.write(&Session { refresh_token: tokens.refresh, ..session })?;
         Ok(stout::fs::write_atomic(self.token(), token.as_bytes())?)
     }
 
-    pub(crate) fn remove_tokens(&self) -> Result<()> {
+    /// Stores the outcome of a refresh. The old refresh token may be used up even if there is no new ID token.
+    fn renew(&self, mut session: Session, mut tokens: Tokens) -> Result<()> {
+        session.refresh_token = tokens.refresh.take().or(session.refresh_token);
+        self.write(&session)?;
+        let token = session.own_token(&tokens).context("the provider has sent no new ID token")?;
+        Ok(stout::fs::write_atomic(self.token(), token.as_bytes())?)
+    }
+
+    /// Returns the session as it was.
+    pub(crate) fn remove_tokens(&self) -> Result<Option<Session>> {
         let _lock = self.lock()?;
         stout::fs::remove_file(self.token())?;
-        let Some(session) = self.read()? else { return Ok(()) };
-        Ok(stout::fs::write_atomic(
-            self.session(),
-            &serde_json::to_vec(&Session { refresh_token: None, ..session })?,
-        )?)
+        let Some(session) = self.read()? else { return Ok(None) };
+        self.write(&Session { refresh_token: None, ..session.clone() })?;
+        Ok(Some(session))
     }
 
     fn is_due(&self) -> bool {
-        let claims =
-            stout::fs::read_text(self.token(), FILE_BYTES_MAX).ok().and_then(|it| unverified_claims(&it));
-        let time = |name: &str| claims.as_ref()?.get(name)?.as_f64();
-        let Some(expires) = time("exp") else { return false };
-        let margin =
-            time("iat").map_or(MARGIN_SECONDS, |issued| MARGIN_SECONDS.min((expires - issued) / 2.0));
-        SystemTime::UNIX_EPOCH.elapsed().is_ok_and(|now| now.as_secs_f64() > expires - margin)
+        Lifetime::of(&Token::File(self.token())).is_some_and(|it| it.left <= MARGIN.min(it.total / 2))
     }
 
     async fn refresh_if_due(&self) -> Result<()> {
@@ -122,15 +137,14 @@ impl Files {
             return Ok(());
         }
         let _lock = self.lock()?;
-        let Some(mut session) = self.read()?.filter(|_| self.is_due()) else { return Ok(()) };
-        let token = session.refresh_token.clone().context("the provider has sent no refresh token")?;
-        let form =
-            [("grant_type", "refresh_token"), ("refresh_token", &token), ("client_id", &session.client_id)];
-        let response =
-            tokio::time::timeout(REFRESH_TIMEOUT, client::post(&session.token_endpoint, &form)).await;
-        match response.context("the provider does not respond")?? {
-            Response::Granted(tokens) => self.write(&mut session, tokens),
-            Response::Refused(refusal) => bail!("{refusal}"),
+        let Some(session) = self.read()?.filter(|_| self.is_due()) else { return Ok(()) };
+        let token = session.refresh_token.as_ref().context("the provider has sent no refresh token")?;
+        let client = session.client();
+        let refresh = client.refresh(&session.token_endpoint, token, &session.scope);
+        let outcome = tokio::time::timeout(REFRESH_TIMEOUT, refresh).await;
+        match outcome.context("the provider does not respond")?? {
+            Outcome::Granted(tokens) => self.renew(session, tokens),
+            Outcome::Refused(refusal) => bail!("{}", describe(&refusal)),
         }
     }
 }
@@ -138,18 +152,19 @@ impl Files {
 /// Refreshes the stored token if it is about to expire: now, and for as long as the command runs.
 pub(crate) async fn keep_fresh() {
     let Some(files) = Files::of_user().filter(|files| files.token().exists()) else { return };
-    let warn = |error| note(&format!("warning: cannot refresh the login: {error:#}; run 'mesos login'"));
-    if let Err(error) = files.refresh_if_due().await {
-        return warn(error);
-    }
+    let mut has_warned = false;
+    let mut delay_after = move |outcome: Result<()>| {
+        let Err(error) = outcome else { return CHECK_INTERVAL };
+        if !std::mem::replace(&mut has_warned, true) {
+            note(&format!("warning: cannot refresh the login: {error:#}; run 'mesos login'"));
+        }
+        RETRY_INTERVAL
+    };
+    let mut delay = delay_after(files.refresh_if_due().await);
     tokio::spawn(async move {
-        let mut has_warned = false;
         loop {
-            tokio::time::sleep(CHECK_INTERVAL).await;
-            match files.refresh_if_due().await {
-                Err(error) if !std::mem::replace(&mut has_warned, true) => warn(error),
-                _ => {}
-            }
+            tokio::time::sleep(delay).await;
+            delay = delay_after(files.refresh_if_due().await);
         }
     });
 }

@@ -6,7 +6,7 @@ use libprocess::http::{Method, Operation, Reply, Request, Response, Route};
 use libprocess::{Context, Process};
 use mesos_access::{Action, Object};
 use mesos_api::media::JSON;
-use mesos_auth::{Authorizer, subject_of};
+use mesos_auth::{Authorizer, Role, subject_of};
 use mesos_daemon::operations::{GET, POST, get_json, post_json};
 use mesos_daemon::requests::{self, Audit};
 use mesos_daemon::security::effective_flags;
@@ -173,8 +173,17 @@ impl Api {
         let report = request.header(DEAD_PORTS_HEADER).map(serde_json::from_str).transpose();
         let report =
             report.map_err(|cause| Response::bad_request(format!("invalid {DEAD_PORTS_HEADER}: {cause}")))?;
-        let update = self.server.discovery(position, report).await;
+        let sender = request.certificate.clone().filter(|it| matches!(Role::of(it), Some((Role::Agent, _))));
+        // A password does not show on which machine its sender is. Owners have no principal.
+        let needs_certificate = request.principal.is_some() && !self.has_mesos_authentication();
+        let report = report.filter(|_| sender.is_some() || !needs_certificate);
+        let update = self.server.discovery(position, report, sender).await;
         update.map(Response::json).map_err(|rejection| reject(&request, rejection))
+    }
+
+    /// Returns whether agents authenticate by the flags of Mesos, which give them no certificates.
+    fn has_mesos_authentication(&self) -> bool {
+        self.flags.access.authenticate_http_readonly && !self.flags.access.is_secure()
     }
 
     /// Reads the leader's state, with a test for the jobs on which the principal may perform `actions`.

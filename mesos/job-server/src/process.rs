@@ -6,8 +6,10 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use libprocess::http::Certificate;
 use libprocess::{Context, Future, Process, Promise};
 use mesos_coordination::MasterContender;
+use mesos_daemon::security::covers;
 use mesos_job_api::view::AgentWait;
 use mesos_job_api::{Change, Rollout, Spec};
 use mesos_jobs::{Discovery, Effect, Event, InventoryError, Output, Permission, Scheduler};
@@ -203,9 +205,21 @@ impl ServerProcess {
         stored
     }
 
-    pub(crate) fn report_dead_ports(&mut self, cx: &mut Context<Self>, report: mesos_discovery::DeadPorts) {
+    /// Ignores a report whose sender has a certificate for another machine than that of the agent which it names.
+    pub(crate) fn report_dead_ports(
+        &mut self,
+        cx: &mut Context<Self>,
+        report: mesos_discovery::DeadPorts,
+        sender: Option<&Certificate>,
+    ) {
         if let Role::Leader(leader) = &mut self.role
             && leader.scheduler.is_affected_by(&report)
+            && sender.is_none_or(|sender| {
+                leader
+                    .scheduler
+                    .agent_address(&report.agent_id)
+                    .is_some_and(|address| covers(sender, address))
+            })
         {
             leader.scheduler.handle(Event::DeadPorts(report), cx.now());
             leader.step_by(cx.now() + BATCH_DELAY, cx);

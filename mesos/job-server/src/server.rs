@@ -7,6 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::Shared;
+use libprocess::http::Certificate;
 use libprocess::{Failure, Future, Node, Pid, Promise};
 use mesos_api::v1::FrameworkInfo;
 use mesos_coordination::{Election, MasterContender};
@@ -221,11 +222,12 @@ impl Server {
         &self,
         position: String,
         report: Option<mesos_discovery::DeadPorts>,
+        sender: Option<Arc<Certificate>>,
     ) -> Result<Bytes, Rejection> {
         let after = position.clone();
         let changed = self.pid.ask(move |server, cx| {
             if let Some(report) = report {
-                server.report_dead_ports(cx, report);
+                server.report_dead_ports(cx, report, sender.as_deref());
             }
             Ok(server.publisher()?.wait(&after))
         });

@@ -19,7 +19,7 @@ use crate::gate::Rejection;
 use crate::process::MasterProcess;
 use crate::{endpoints, extension, operator_api, scheduler_api, webui};
 
-/// A realm that never has an authenticator, so its routes stay public under the secure profile.
+/// The realm of the routes that a browser needs for its login at an OIDC provider. They are public over TLS.
 const BEFORE_LOGIN: &str = "mesos-master-public";
 
 /// Installs all routes. Handlers occupy the master actor only long enough to submit a call or take a view.
@@ -37,6 +37,9 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>, has_web_login: bool) {
 }
 
 fn install_web_ui(cx: &mut Context<MasterProcess>, has_web_login: bool) {
+    if has_web_login {
+        mesos_daemon::security::oidc::admit_before_login(cx.node(), BEFORE_LOGIN);
+    }
     let page =
         |path: &str| if has_web_login { Route::new(path).realm(BEFORE_LOGIN) } else { Route::new(path) };
 

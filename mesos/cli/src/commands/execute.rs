@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 pub(crate) use flags::ExecuteFlags;
-use libprocess::Node;
 use mesos_api::ContentType;
 use mesos_api::v1::{FrameworkInfo, TaskId, TaskState};
 use mesos_scheduler::{Config, Credential, Running};
@@ -19,12 +18,14 @@ use tokio::time::Instant;
 
 use super::command_info::uris;
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
+use super::launcher::expiry::Expiry;
 use super::launcher::waits::Waits;
 use super::launcher::{
     KILL_INTERVAL, LIMITS_OMITTED, LaunchEvent, Launcher, Plan, RESCINDED, describe_no_fit, teardown, until,
 };
 use super::run::framework;
 use super::status::{describe, is_last};
+use crate::api::Api;
 use crate::args::{Login, Master};
 use crate::daemon::USAGE;
 use crate::os::Interrupts;
@@ -60,7 +61,7 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     let mut open: Vec<TaskId> = plan.tasks.iter().map(|task| task.task_id.clone()).collect();
     let mut waits = Waits::new(master(&flags)?);
     waits.set_role(&flags.role);
-    let node = Node::builder().start().await.context("cannot listen on the loopback address")?;
+    let node = crate::transport::scheduler_node().await?;
     let (launcher, events) = Launcher::new(plan);
     let mut config = Config::new(&flags.master, info(&flags)?);
     config.answer_wait_max = flags.timeout;
@@ -72,8 +73,18 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
         "json" => ContentType::Json,
         _ => ContentType::Protobuf,
     };
+    let expiry = Expiry::prepare(&mut config);
     let running = mesos_scheduler::start(&node, config, launcher);
+    let expiry = expiry.map(|expiry| expiry.watch(running.driver()));
+    if expiry.is_some() {
+        // The leader gets each new token once it has had one request.
+        let master = master(&flags)?;
+        tokio::spawn(async move { Api::master(&master).await?.leader().await.map(drop) });
+    }
     let outcome = follow(&flags, &mut open, &mut waits, deadline, &running, events, &mut interrupts).await;
+    if let (Err(_), Some(expiry)) = (&outcome, &expiry) {
+        expiry.explain_failure();
+    }
     if let Err(reason) = teardown(running, TEARDOWN_TIMEOUT).await
         && waits.agent().is_some()
         && !open.is_empty()

@@ -2,6 +2,7 @@
 //! fits, and reports their progress.
 
 pub(super) mod deadline;
+pub(super) mod expiry;
 pub(super) mod waits;
 
 use std::time::Duration;

@@ -7,14 +7,14 @@ use std::sync::Arc;
 use libprocess::Node;
 use libprocess::http::{Authenticator, CombinedAuthenticator};
 use mesos_access::{Acls, InvalidAcls};
-use mesos_auth::authority::read_json;
+use mesos_auth::json::read as read_json;
 use mesos_auth::{Authorizer, Credentials, CredentialsError, JwtAuthenticator, LocalAuthorizer};
 use mesos_auth::{Bundle, MemberAuthenticator, Reloading, Role};
 
 use crate::flags::AccessFlags;
 use crate::requests::Logged;
 use crate::security::gate::{Gate, GateAuthorizer};
-use crate::security::{self, logins::Throttled};
+use crate::security::{self, logins::Throttled, oidc};
 
 /// Name of the built-in authenticator.
 const BASIC: &str = "basic";
@@ -58,8 +58,8 @@ pub enum AccessError {
         /// The name of the built-in implementation.
         built_in: &'static str,
     },
-    /// The OIDC provider's address or keys are invalid.
-    #[error("invalid flag --oidc_issuer, --oidc_jwks or --oidc_providers: {0}")]
+    /// The settings of an OIDC provider are invalid.
+    #[error("invalid flag --oidc_providers, or another --oidc_* flag: {0}")]
     Oidc(String),
     /// The secure profile cannot be set up.
     #[error("--profile=secure: {0}")]
@@ -128,7 +128,11 @@ impl HttpAuthenticators {
                 }
             }
         }
-        authenticators.extend(self.oidc.clone());
+        // A provider's users are operators at most.
+        authenticators.extend(self.oidc.as_ref().map(|users| match config.roles.contains(&Role::Operator) {
+            true => Arc::clone(users),
+            false => Arc::new(oidc::NoUsers),
+        }));
         if let Some(key) = &self.key {
             authenticators.push(JwtAuthenticator::for_realm(Arc::clone(key), realm));
         }
@@ -174,7 +178,7 @@ pub fn credentials(
 ///
 /// # Errors
 ///
-/// Fails if the module is unknown or the ACLs are invalid.
+/// Fails if the module is unknown, the ACLs are invalid, or the flags name an OIDC provider that has no effect.
 pub fn authorizer(
     node: &Node,
     flags: &AccessFlags,
@@ -182,6 +186,7 @@ pub fn authorizer(
     name: &str,
     module: Option<Arc<dyn Authorizer>>,
 ) -> Result<Arc<dyn Authorizer>, AccessError> {
+    oidc::check_effect(flags, Gate::of(node).is_some())?;
     let is_explicit = module.is_some() || flags.acls.is_some();
     let configured = configured_authorizer(flags, flag, name, module)?;
     Ok(match Gate::of(node) {
@@ -208,7 +213,7 @@ fn configured_authorizer(
         });
         return Ok(Arc::new(reloading.map_err(AccessError::Profile)?));
     }
-    let acls = flags.acls.as_deref().map(Acls::from_json).transpose()?;
+    let acls = flags.acls.as_deref().map(parse_acls).transpose()?;
     // Even without ACLs, executors are restricted to their own objects.
     Ok(Arc::new(LocalAuthorizer::new(acls.unwrap_or_default())))
 }
@@ -220,7 +225,11 @@ fn configured_authorizer(
 /// Fails if the file is unreadable or invalid.
 pub fn read_acls(path: &Path) -> Result<Acls, String> {
     let json = read_json(path).map_err(|error| error.to_string())?;
-    Acls::from_json(&json).map_err(|error| format!("{}: {error}", path.display()))
+    parse_acls(&json).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+fn parse_acls(json: &serde_json::Value) -> Result<Acls, InvalidAcls> {
+    Acls::from_json(&oidc::deny_unknown_groups(json))
 }
 
 #[cfg(test)]

@@ -137,7 +137,8 @@ stout::flags! {
             /// Issuer URL of an OpenID Connect provider whose bearer tokens authenticate operators.
             oidc_issuer: Option<String>,
 
-            /// Audience that the provider's tokens must have, which is usually the cluster's client ID.
+            /// Comma-separated audiences, of which the provider's tokens must have one. These are usually the IDs of the
+            /// cluster's clients. The web UI logs in with the first.
             oidc_audience: Option<String>,
 
             /// Claim that names a token's user. The principal is oidc: followed by its value.
@@ -149,8 +150,24 @@ stout::flags! {
             /// Claim that lists the groups of a token's user. Teams and ACLs name a group as oidc-group:NAME.
             oidc_groups_claim: Option<String>,
 
-            /// Further OpenID Connect providers, as a JSON list. Each has a name, an issuer and an audience, and can
-            /// have principal_claim, groups_claim and jwks. Its name replaces oidc in principals and groups.
+            /// Claims that the provider's tokens must have, as a JSON object. Each has a value or a list of allowed
+            /// values, as in {"hd": "example.com"}.
+            oidc_required_claims: Option<serde_json::Value>,
+
+            /// Admit the provider's users even if no team or ACL names them. If unset, they are admitted only with
+            /// --authenticate_http_* flags and permissive ACLs, and never by a closed daemon or the secure profile.
+            oidc_admit_all: Option<bool>,
+
+            /// With --oidc_principal_claim=email, accept tokens that do not say whether the address is verified. Set
+            /// this only if users cannot choose their addresses.
+            oidc_trust_email: bool,
+
+            /// File with the secret of the web UI's client, for a provider that requires one. Only masters read it.
+            oidc_client_secret_file: Option<PathBuf>,
+
+            /// Further OpenID Connect providers, as a JSON list. Each has a name, an issuer and an audience or a list
+            /// of them, and can have principal_claim, groups_claim, jwks, required_claims, admit_all and trust_email.
+            /// Its name replaces oidc in principals and groups.
             oidc_providers: Option<serde_json::Value>,
 
             /// Access control lists (ACLs) for authorization, as JSON in the Apache Mesos format. If unset,
@@ -166,6 +183,11 @@ impl AccessFlags {
     #[must_use]
     pub fn is_secure(&self) -> bool {
         self.profile == "secure"
+    }
+
+    /// Returns the audiences of the provider in `--oidc_issuer`. The first is the web UI's client.
+    pub fn oidc_audiences(&self) -> impl Iterator<Item = &str> {
+        self.oidc_audience.iter().flat_map(|list| list.split(',')).map(str::trim).filter(|it| !it.is_empty())
     }
 }
 

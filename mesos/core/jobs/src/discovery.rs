@@ -52,6 +52,14 @@ impl Scheduler {
         !report.ports.is_empty() || self.agents_with_dead_ports.contains(&report.agent_id)
     }
 
+    /// Returns the address of an agent that the master has listed, or that has a task.
+    pub fn agent_address(&self, id: &str) -> Option<&str> {
+        self.inventory.agent(id).map(|agent| agent.address.as_str()).or_else(|| {
+            let mut tasks = self.state.jobs.values().flat_map(|job| job.tasks());
+            tasks.find(|task| task.agent == id).map(|task| task.address.as_str())
+        })
+    }
+
     /// Takes the tasks behind these ports out of discovery, and returns the agent's other tasks to it.
     pub(crate) fn set_dead_ports(&mut self, report: &DeadPorts, now: Time) {
         if report.ports.is_empty() {

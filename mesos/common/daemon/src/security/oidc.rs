@@ -1,57 +1,107 @@
 //! Authentication with the bearer tokens of an OpenID Connect provider.
+//!
+//! A valid token only says who its bearer is. To get in, the bearer must also be named by a team or an ACL.
 
+mod claims;
 pub mod client;
 mod keys;
+mod leases;
 mod providers;
+mod realms;
+mod roster;
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
-use std::time::SystemTime;
 
+use claims::{Login, NOT_FOR_LOGIN};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use jsonwebtoken::errors::ErrorKind;
 use jsonwebtoken::{AlgorithmFamily, Header, Validation};
 use keys::{KeyCache, Keys};
+use leases::Lease;
 use libprocess::Failure;
-use libprocess::http::{Authentication, Authenticator, Principal, Request, Validity};
-use mesos_access::Subject;
+use libprocess::http::{Authentication, Authenticator, Request, Validity};
 use providers::Settings;
+pub(crate) use realms::NoUsers;
+pub use realms::admit_before_login;
+use roster::Roster;
+pub(crate) use roster::deny_unknown_groups;
 use serde_json::{Map, Value};
+use tracing::warn;
 
+use super::gate::Gate;
 use super::{REALM, bearer_token};
 use crate::access::AccessError;
 use crate::flags::AccessFlags;
 
 /// The tolerated difference between the provider's clock and this one.
 const LEEWAY_SECONDS: u64 = 30;
-const NOT_FOR_LOGIN: &str = "The token reports an event, and is not for a login";
-/// The limit for the names of a user's groups, which each of their tasks carries.
-const GROUPS_BYTES_MAX: usize = 32 << 10;
+/// The limit for a principal that is quoted in a challenge.
+const QUOTED_CHARACTERS_MAX: usize = 256;
 
 /// Returns the authenticator that the flags configure, if any.
 ///
 /// # Errors
 ///
-/// Fails if the flags are incomplete or would have no effect.
+/// Fails if the flags are incomplete or invalid.
 pub fn authenticator(flags: &AccessFlags) -> Result<Option<Arc<dyn Authenticator>>, AccessError> {
+    build(flags, None)
+}
+
+/// Like [`authenticator`], for a daemon that finds the ACLs of its authority in the gate's directory.
+///
+/// # Errors
+///
+/// Fails if the flags are incomplete or invalid.
+pub fn behind_gate(
+    flags: &AccessFlags,
+    gate: &Arc<Gate>,
+) -> Result<Option<Arc<dyn Authenticator>>, AccessError> {
+    build(flags, Some(gate))
+}
+
+fn build(
+    flags: &AccessFlags,
+    gate: Option<&Arc<Gate>>,
+) -> Result<Option<Arc<dyn Authenticator>>, AccessError> {
     let listed = providers::of_flags(flags)?;
     if listed.is_empty() {
         return Ok(None);
-    }
-    if !flags.authenticate_http_readwrite && !flags.authenticate_http_readonly {
-        return Err(AccessError::MissingCredentials {
-            flag: "oidc_issuer",
-            needs: "authenticate_http_readwrite",
-        });
     }
     mesos_auth::install_jwt_provider();
     let with_keys = |settings: Settings| {
         let keys = KeyCache::shared(&settings.issuer, settings.jwks.as_deref()).map_err(AccessError::Oidc)?;
         Ok(Provider { settings, keys })
     };
-    Ok(Some(Arc::new(Oidc(listed.into_iter().map(with_keys).collect::<Result<_, AccessError>>()?))))
+    let providers = listed.into_iter().map(with_keys).collect::<Result<_, AccessError>>()?;
+    Ok(Some(Arc::new(Oidc { providers, roster: Arc::new(Roster::of(flags, gate)?) })))
+}
+
+/// Fails if the flags name a provider that no route would ask, and warns if they admit all of its users by default.
+pub(crate) fn check_effect(flags: &AccessFlags, has_gate: bool) -> Result<(), AccessError> {
+    if flags.oidc_issuer.is_none() && flags.oidc_providers.is_none() {
+        return Ok(());
+    }
+    let can_be_closed = has_gate && flags.profile != "open";
+    if !(can_be_closed || flags.authenticate_http_readwrite || flags.authenticate_http_readonly) {
+        return Err(AccessError::MissingCredentials {
+            flag: "oidc_issuer",
+            needs: "authenticate_http_readwrite",
+        });
+    }
+    if let (Some(issuer), None, None) =
+        (&flags.oidc_issuer, flags.oidc_admit_all, &flags.oidc_required_claims)
+        && providers::allows_every_principal(flags)
+    {
+        warn!(
+            issuer,
+            "every user of the provider may do all that no ACL forbids; set --oidc_required_claims, or \
+             --oidc_admit_all to true or false"
+        );
+    }
+    Ok(())
 }
 
 /// Returns the header of a token that has a public-key signature, which an executor's token does not.
@@ -59,45 +109,59 @@ pub(super) fn header_of(token: &str) -> Option<Header> {
     jsonwebtoken::decode_header(token).ok().filter(|header| header.alg.family() != AlgorithmFamily::Hmac)
 }
 
-struct Oidc(Vec<Provider>);
+struct Oidc {
+    providers: Vec<Provider>,
+    roster: Arc<Roster>,
+}
 
 struct Provider {
     settings: Settings,
     keys: Arc<KeyCache>,
 }
 
-/// What a valid token says.
-struct Login {
-    principal: Principal,
-    /// In seconds since the Unix epoch.
-    expires: f64,
-}
-
 impl Oidc {
     async fn check(&self, request: &Request) -> Result<Authentication, Failure> {
         let challenge = format!("Bearer realm=\"{REALM}\"");
         let Some(token) = bearer_token(request) else { return Ok(Authentication::unauthorized(challenge)) };
-        let login = match (header_of(token), self.provider_of(token)) {
-            (Some(header), Some(provider)) => {
-                provider.verify(token, &header, &*provider.keys.get(header.kid.as_deref()).await)
-            }
-            _ => Err("The token is not a JWT with a public-key signature"),
-        };
-        Ok(match login {
-            Ok(login) => Authentication::Authenticated(login.principal),
+        Ok(match self.admit(token).await {
+            Ok(login) => Authentication::Authenticated(login.into_principal()),
             Err(problem) => Authentication::unauthorized(format!(
                 "{challenge}, error=\"invalid_token\", error_description=\"{problem}\""
             )),
         })
     }
 
+    async fn admit(&self, token: &str) -> Result<Login, String> {
+        let (header, provider) = header_of(token)
+            .zip(self.provider_of(token))
+            .ok_or("The token is not a JWT with a public-key signature")?;
+        let login = provider.verify(token, &header, &*provider.keys.get(header.kid.as_deref()).await)?;
+        if !provider.settings.admit_all && !self.roster.names(&login) {
+            return Err(describe_stranger(&provider.settings, &login));
+        }
+        Lease::renew(&provider.settings.issuer, &login);
+        Ok(login)
+    }
+
     /// Returns the provider that a token names, or else the first, which then says what is wrong with the token.
     fn provider_of(&self, token: &str) -> Option<&Provider> {
         let claims = unverified_claims(token).unwrap_or_default();
-        let named =
-            self.0.iter().find(|it| claims.get("iss").is_some_and(|issuer| *issuer == *it.settings.issuer));
-        named.or(self.0.first())
+        let is_named =
+            |it: &&Provider| claims.get("iss").is_some_and(|issuer| *issuer == *it.settings.issuer);
+        self.providers.iter().find(is_named).or(self.providers.first())
     }
+}
+
+/// Returns why a valid token is refused, in the characters that a challenge can have.
+fn describe_stranger(settings: &Settings, login: &Login) -> String {
+    let printable =
+        |it: char| if it == ' ' || it.is_ascii_graphic() && it != '"' && it != '\\' { it } else { '?' };
+    let name: String = login.name.chars().take(QUOTED_CHARACTERS_MAX).map(printable).collect();
+    let groups = match login.groups.contains(&claims::unknown_groups(&settings.name)) {
+        true => ", and the token lacks the claim with the groups",
+        false => " or one of its groups",
+    };
+    format!("No team or ACL names {name}{groups}; ask an operator to add it")
 }
 
 /// Returns what a token says, without checking its signature.
@@ -121,7 +185,7 @@ impl Provider {
         }
         let mut validation = Validation::new(header.alg);
         validation.set_issuer(&[&self.settings.issuer]);
-        validation.set_audience(&[&self.settings.audience]);
+        validation.set_audience(&self.settings.audiences);
         validation.set_required_spec_claims(&["exp", "iss", "aud"]);
         validation.validate_nbf = true;
         validation.leeway = LEEWAY_SECONDS;
@@ -129,7 +193,7 @@ impl Provider {
             if keys.is_empty() { "The provider's keys are not available" } else { "The key is unknown" };
         for key in keys.matching(header) {
             match jsonwebtoken::decode::<Map<String, Value>>(token, key, &validation) {
-                Ok(token) => return self.login(&token.claims),
+                Ok(token) => return Login::of(&self.settings, &token.claims),
                 Err(error) if matches!(error.kind(), ErrorKind::InvalidSignature) => {
                     problem = "The signature is invalid";
                 }
@@ -137,44 +201,6 @@ impl Provider {
             }
         }
         Err(problem)
-    }
-
-    fn login(&self, claims: &Map<String, Value>) -> Result<Login, &'static str> {
-        if claims.contains_key("events") {
-            return Err(NOT_FOR_LOGIN);
-        }
-        let name = claims.get(&self.settings.principal_claim).and_then(Value::as_str);
-        let name = name.filter(|name| !name.is_empty() && !name.contains(char::is_control));
-        let name = name.ok_or("The claim of --oidc_principal_claim is missing or invalid")?;
-        if self.settings.principal_claim == "email"
-            && claims.get("email_verified").is_some_and(|it| it != true && it != "true")
-        {
-            return Err("The email address is not verified");
-        }
-        let expires = claims.get("exp").and_then(Value::as_f64).ok_or("The token has no expiration time")?;
-        // The prefix keeps the provider's users apart from the cluster's own principals, such as `admin`.
-        let mut principal = Principal::new(format!("{}:{name}", self.settings.name));
-        let groups = self.groups(claims);
-        if groups.len() > GROUPS_BYTES_MAX {
-            return Err("The token has too many groups");
-        }
-        if !groups.is_empty() {
-            principal.claims.insert(Subject::GROUPS.to_owned(), groups);
-        }
-        Ok(Login { principal, expires })
-    }
-
-    /// The claim is a list or one name, and may be nested, as in `realm_access.roles`.
-    fn groups(&self, claims: &Map<String, Value>) -> String {
-        let Some(claim) = &self.settings.groups_claim else { return String::new() };
-        let nested = || {
-            let (first, rest) = claim.split_once('.')?;
-            rest.split('.').try_fold(claims.get(first)?, |value, key| value.get(key))
-        };
-        let Some(value) = claims.get(claim).or_else(nested) else { return String::new() };
-        let listed = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
-        let names = listed.iter().filter_map(Value::as_str).filter(|name| !name.contains(char::is_control));
-        names.map(|name| format!("{}-group:{name}", self.settings.name)).collect::<Vec<_>>().join("\n")
     }
 }
 
@@ -202,7 +228,10 @@ impl Authenticator for Oidc {
         let token = bearer_token(request)?;
         let provider = self.provider_of(token)?;
         let login = provider.verify(token, &header_of(token)?, &provider.keys.cached()).ok()?;
-        let end = login.expires + LEEWAY_SECONDS as f64;
-        Some(Box::new(move || SystemTime::UNIX_EPOCH.elapsed().is_ok_and(|now| now.as_secs_f64() < end)))
+        let lease = Lease::of(&provider.settings.issuer, &login);
+        let roster = (!provider.settings.admit_all).then(|| Arc::clone(&self.roster));
+        Some(Box::new(move || {
+            lease.is_current() && roster.as_ref().is_none_or(|roster| roster.names(&login))
+        }))
     }
 }

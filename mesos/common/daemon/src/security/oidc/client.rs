@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use reqwest::header::CONTENT_TYPE;
+use reqwest::header::{CONTENT_TYPE, ORIGIN};
 use reqwest::redirect::Policy;
 use reqwest::{Client, RequestBuilder, StatusCode};
 use serde::Deserialize;
@@ -30,6 +30,14 @@ pub enum ProviderError {
         /// The status.
         status: StatusCode,
     },
+    /// The request was refused.
+    #[error("{url} responded with {status}")]
+    Status {
+        /// The URL.
+        url: String,
+        /// The status.
+        status: StatusCode,
+    },
     /// The discovery document belongs to another issuer.
     #[error("the provider names the issuer '{0}'; use exactly that")]
     Issuer(String),
@@ -46,6 +54,51 @@ pub struct Discovery {
     pub token_endpoint: Option<String>,
     /// Where a client starts the device flow (RFC 8628).
     pub device_authorization_endpoint: Option<String>,
+    /// Where a client revokes a refresh token (RFC 7009).
+    pub revocation_endpoint: Option<String>,
+    /// The scopes that it knows, if it lists them.
+    pub scopes_supported: Option<Vec<String>>,
+}
+
+/// A client that is registered at a provider.
+#[derive(Clone, Copy)]
+pub struct Registration<'a> {
+    /// Its ID.
+    pub id: &'a str,
+    /// Its secret. Google wants one even from a public client.
+    pub secret: Option<&'a str>,
+    /// The origin of the page for which it acts. Entra ID wants that from a single-page application, and from no other.
+    pub origin: Option<&'a str>,
+}
+
+/// A response of an OAuth endpoint.
+#[derive(Deserialize)]
+#[serde(untagged)]
+pub enum Outcome<T> {
+    /// An error.
+    Refused(Refusal),
+    /// What was asked for.
+    Granted(T),
+}
+
+/// An error of an OAuth endpoint (RFC 6749, 5.2).
+#[derive(Debug, Deserialize)]
+pub struct Refusal {
+    /// Its code, such as `invalid_grant`.
+    pub error: String,
+    /// An explanation for people.
+    pub error_description: Option<String>,
+    /// The numbers that Entra ID adds.
+    #[serde(default)]
+    pub error_codes: Vec<u64>,
+}
+
+impl Refusal {
+    /// Returns whether the provider does not give this client one of the requested scopes.
+    #[must_use]
+    pub fn is_about_scope(&self) -> bool {
+        self.error == "invalid_scope"
+    }
 }
 
 /// Reads the discovery document of an issuer.
@@ -63,15 +116,66 @@ pub(super) async fn get<T: DeserializeOwned>(url: &str) -> Result<T, ProviderErr
     read(url, client(url)?.get(url), StatusCode::is_success).await
 }
 
-/// Sends a form. The body of a client error is returned too, because OAuth describes the error there.
-///
-/// # Errors
-///
-/// See [`ProviderError`].
-pub async fn post<T: DeserializeOwned>(url: &str, form: &[(&str, &str)]) -> Result<T, ProviderError> {
-    let body = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
-    let request = client(url)?.post(url).header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body);
-    read(url, request, |status| status.is_success() || status.is_client_error()).await
+impl Registration<'_> {
+    /// Sends a form.
+    ///
+    /// # Errors
+    ///
+    /// See [`ProviderError`].
+    pub async fn post<T: DeserializeOwned>(
+        &self,
+        url: &str,
+        form: &[(&str, &str)],
+    ) -> Result<Outcome<T>, ProviderError> {
+        read(url, self.request(url, form)?, |status| status.is_success() || status.is_client_error()).await
+    }
+
+    /// Exchanges a refresh token. Entra ID needs the login's scope again, while a provider that has granted only a part
+    /// of it refuses the whole.
+    ///
+    /// # Errors
+    ///
+    /// See [`ProviderError`].
+    pub async fn refresh<T: DeserializeOwned>(
+        &self,
+        url: &str,
+        token: &str,
+        scope: &str,
+    ) -> Result<Outcome<T>, ProviderError> {
+        let form = [("grant_type", "refresh_token"), ("refresh_token", token), ("scope", scope)];
+        match self.post(url, &form).await? {
+            Outcome::Refused(refusal) if refusal.is_about_scope() => {}
+            outcome => return Ok(outcome),
+        }
+        self.post(url, &form[..2]).await
+    }
+
+    /// Revokes a refresh token (RFC 7009).
+    ///
+    /// # Errors
+    ///
+    /// Fails unless the provider confirms it.
+    pub async fn revoke(&self, url: &str, token: &str) -> Result<(), ProviderError> {
+        let request = self.request(url, &[("token", token), ("token_type_hint", "refresh_token")])?;
+        match request.send().await?.status() {
+            status if status.is_success() => Ok(()),
+            status => Err(ProviderError::Status { url: url.to_owned(), status }),
+        }
+    }
+
+    fn request(&self, url: &str, form: &[(&str, &str)]) -> Result<RequestBuilder, ProviderError> {
+        let body = url::form_urlencoded::Serializer::new(String::new())
+            .extend_pairs(form)
+            .append_pair("client_id", self.id)
+            .extend_pairs(self.secret.map(|secret| ("client_secret", secret)))
+            .finish();
+        let request =
+            client(url)?.post(url).header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body);
+        Ok(match self.origin {
+            Some(origin) => request.header(ORIGIN, origin),
+            None => request,
+        })
+    }
 }
 
 async fn read<T: DeserializeOwned>(

@@ -157,5 +157,5 @@ impl KeyCache {
 }
 
 fn read(path: &std::path::Path) -> Result<KeySet, String> {
-    mesos_auth::authority::read_json(path).map_err(|error| error.to_string())
+    mesos_auth::json::read(path).map_err(|error| error.to_string())
 }

@@ -1,3 +1,5 @@
+use std::time::SystemTime;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use openssl::bn::BigNumContext;
@@ -59,8 +61,7 @@ fn token(algorithm: &str, key: &PKey<Private>, claims: &Value) -> String {
 
 fn claims(changes: &Value) -> Value {
     let now = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs();
-    let mut claims =
-        json!({"iss": ISSUER, "aud": ["other", "mesos"], "exp": now + 600, "email": "ann@example.com"});
+    let mut claims = json!({"iss": ISSUER, "aud": ["other", "mesos"], "exp": now + 600, "email": "ann@example.com", "email_verified": true});
     let all = claims.as_object_mut().unwrap();
     all.extend(changes.as_object().unwrap().clone());
     all.retain(|_, value| !value.is_null());
@@ -119,6 +120,9 @@ async fn invalid_claims_are_rejected_with_a_reason() {
         (json!({"email": null}), "missing or invalid"),
         (json!({"email": "a\nb"}), "missing or invalid"),
         (json!({"email_verified": false}), "not verified"),
+        (json!({"email_verified": null}), "does not say"),
+        (json!({"email_verified": null, "xms_edov": false}), "not verified"),
+        (json!({"xms_edov": false}), "not verified"),
         (json!({"events": {"http://schemas.openid.net/event/backchannel-logout": {}}}), "not for a login"),
     ] {
         let outcome = login(&[&jwk], &token("EdDSA", &key, &claims(&changes))).await;
@@ -166,4 +170,157 @@ fn providers_need_distinct_plain_names() {
         };
         assert!(providers::of_flags(&flags).is_err(), "{name}");
     }
+}
+
+/// An authenticator with one key, whose principal is the email address.
+struct Fixture {
+    key: PKey<Private>,
+    oidc: Arc<dyn Authenticator>,
+    _keys: tempfile::NamedTempFile,
+}
+
+impl Fixture {
+    fn new(change: impl FnOnce(&mut AccessFlags)) -> Self {
+        let (key, jwk) = edwards();
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, json!({"keys": [jwk]}).to_string()).unwrap();
+        let mut flags = AccessFlags {
+            oidc_issuer: Some(ISSUER.to_owned()),
+            oidc_audience: Some("web, mesos".to_owned()),
+            oidc_principal_claim: "email".to_owned(),
+            oidc_groups_claim: Some("groups".to_owned()),
+            oidc_jwks: Some(file.path().to_str().unwrap().to_owned()),
+            authenticate_http_readwrite: true,
+            ..AccessFlags::default()
+        };
+        change(&mut flags);
+        Self { key, oidc: authenticator(&flags).unwrap().unwrap(), _keys: file }
+    }
+
+    fn request(&self, changes: &Value) -> Request {
+        let mut request = Request::get("/state");
+        let token = token("EdDSA", &self.key, &claims(changes));
+        request.headers.insert("authorization", format!("Bearer {token}").parse().unwrap());
+        request
+    }
+
+    async fn subject(&self, changes: &Value) -> Option<mesos_access::Subject> {
+        match self.oidc.authenticate(&self.request(changes)).await.unwrap() {
+            Authentication::Authenticated(principal) => Some(mesos_auth::subject_of(Some(&principal))),
+            _ => None,
+        }
+    }
+
+    async fn check(&self, table: &[(Value, bool)]) {
+        for (changes, is_admitted) in table {
+            assert_eq!(self.subject(changes).await.is_some(), *is_admitted, "{changes}");
+        }
+    }
+}
+
+fn acls(permissive: bool) -> Value {
+    let entry = |name: &str, kind: &str| json!({"principals": {"values": [name]}, "flags": {"type": kind}});
+    json!({
+        "permissive": permissive,
+        "view_flags": [
+            entry("oidc-group:guests", "NONE"),
+            entry("oidc-group:dev", "ANY"),
+            entry("oidc:bob@example.com", "ANY"),
+        ],
+        "view_tasks": [{"principals": {"type": "ANY"}, "users": {"type": "ANY"}}],
+    })
+}
+
+#[tokio::test]
+async fn only_a_grant_by_name_or_group_admits_a_user() {
+    let strict = Fixture::new(|flags| flags.acls = Some(acls(false).into()));
+    let closed = Fixture::new(|flags| {
+        flags.acls = Some(acls(true).into());
+        flags.authenticate_http_readwrite = false;
+    });
+    for fixture in [strict, closed] {
+        let table = [
+            (json!({}), false),
+            (json!({"groups": ["guests"]}), false),
+            (json!({"groups": ["other", "dev"]}), true),
+            (json!({"email": "bob@example.com"}), true),
+        ];
+        fixture.check(&table).await;
+    }
+    Fixture::new(|flags| flags.authenticate_http_readwrite = false).check(&[(json!({}), false)]).await;
+    Fixture::new(|flags| flags.oidc_admit_all = Some(false)).check(&[(json!({}), false)]).await;
+    let open = Fixture::new(|flags| {
+        flags.acls = Some(acls(false).into());
+        flags.oidc_admit_all = Some(true);
+    });
+    open.check(&[(json!({}), true)]).await;
+}
+
+#[tokio::test]
+async fn further_provider_admits_no_stranger_under_permissive_acls() {
+    let fixture = Fixture::new(|flags| {
+        let provider = json!({"name": "ci", "issuer": "https://ci.example", "audience": ["mesos"], "jwks": flags.oidc_jwks});
+        flags.oidc_providers = Some(json!([provider]));
+    });
+    fixture.check(&[(json!({}), true), (json!({"iss": "https://ci.example", "sub": "other"}), false)]).await;
+}
+
+#[tokio::test]
+async fn token_needs_one_audience_and_every_required_claim() {
+    let required = json!({"hd": ["example.com", "example.org"], "app.roles": "use"});
+    let fixture = Fixture::new(|flags| flags.oidc_required_claims = Some(required));
+    let table = [
+        (json!({"hd": "example.org", "app": {"roles": ["read", "use"]}, "aud": "web"}), true),
+        (json!({"hd": "example.org", "app": {"roles": "use"}, "aud": "other"}), false),
+        (json!({"hd": "example.net", "app": {"roles": "use"}}), false),
+        (json!({"hd": "example.com"}), false),
+    ];
+    fixture.check(&table).await;
+}
+
+#[tokio::test]
+async fn trust_in_addresses_does_not_cover_one_that_is_known_to_be_unverified() {
+    Fixture::new(|_| ()).check(&[(json!({"email_verified": null, "xms_edov": true}), true)]).await;
+    let table = [(json!({"email_verified": null}), true), (json!({"email_verified": false}), false)];
+    Fixture::new(|flags| flags.oidc_trust_email = true).check(&table).await;
+}
+
+#[tokio::test]
+async fn omitted_groups_are_refused_and_missing_ones_pass_no_denial() {
+    let fixture = Fixture::new(|_| ());
+    let table = [
+        (json!({"_claim_names": {"groups": "src1"}}), false),
+        (json!({"hasgroups": true}), false),
+        (json!({"_claim_names": {"address": "src1"}}), true),
+    ];
+    fixture.check(&table).await;
+    let acls = mesos_access::Acls::from_json(&deny_unknown_groups(&acls(true))).unwrap();
+    for (groups, is_allowed) in [
+        (json!([]), true),
+        (json!(["guests"]), false),
+        (Value::Null, false),
+        (json!([{"id": "guests"}]), false),
+    ] {
+        let subject = fixture.subject(&json!({"groups": groups})).await.unwrap();
+        let approver = acls.approver(&subject, mesos_access::Action::ViewFlags);
+        assert_eq!(approver.approved(&mesos_access::Object::any()), is_allowed, "{groups}");
+    }
+}
+
+#[test]
+fn lease_is_renewed_only_by_its_user_with_all_of_its_groups() {
+    let login = |name: &str, groups: &[&str], expires| Login {
+        name: name.to_owned(),
+        groups: groups.iter().map(ToString::to_string).collect(),
+        expires,
+    };
+    let lease = Lease::of(ISSUER, &login("oidc:lessee", &["dev"], 0));
+    Lease::renew(ISSUER, &login("oidc:other", &["dev"], u64::MAX));
+    Lease::renew("https://ci.example", &login("oidc:lessee", &["dev"], u64::MAX));
+    Lease::renew(ISSUER, &login("oidc:lessee", &["ops"], u64::MAX));
+    assert!(!lease.is_current());
+    Lease::renew(ISSUER, &login("oidc:lessee", &["dev", "ops"], u64::MAX));
+    assert!(lease.is_current());
+    drop(lease);
+    assert!(!Lease::of(ISSUER, &login("oidc:lessee", &["dev"], 0)).is_current());
 }
