@@ -32,6 +32,22 @@ impl SessionError {
             _ => Self::Transient(reason),
         }
     }
+
+    /// Like [`new`](Self::new), for an operation that depends on the login in a URL.
+    fn of_login(attempt: &str, error: &Error, url: &ZooKeeperUrl) -> Self {
+        let advice = match error {
+            Error::AuthFailed | Error::InvalidAcl if url.uses_sasl => {
+                "ZooKeeper has not accepted the SASL login: check the password, that its JAAS file has a Server section \
+                 with DigestLoginModule, and that version 3.9.6 or later runs with -Dzookeeper.fips-mode=false"
+            }
+            Error::NoAuth if url.uses_sasl => {
+                "the znodes belong to another identity, such as the same login without SASL: give the SASL user all \
+                 permissions with 'setAcl -R', as under 'SASL and TLS' in high-availability.md"
+            }
+            _ => return Self::new(attempt, error),
+        };
+        Self::Permanent(format!("{attempt}: {error}; {advice}"))
+    }
 }
 
 /// Repeats a list of servers so that the client retries often throughout a session timeout.
@@ -75,7 +91,9 @@ pub(super) async fn connect(
                 "failed to connect to a ZooKeeper server at {servers} within {wait}"
             ))
         }
-        error => SessionError::new(&format!("failed to open a ZooKeeper session at {servers}"), &error),
+        error => {
+            SessionError::of_login(&format!("failed to open a ZooKeeper session at {servers}"), &error, &url)
+        }
     })
 }
 
@@ -129,12 +147,13 @@ pub(super) async fn create_member(
     label: Option<String>,
     data: Vec<u8>,
 ) -> Result<(i64, String), SessionError> {
-    let attempt = || format!("failed to create a node in {}", url.path());
-    let acls = make_group(&client, &url).await.map_err(|error| SessionError::new(&attempt(), &error))?;
+    let problem =
+        |error| SessionError::of_login(&format!("failed to create a node in {}", url.path()), &error, &url);
+    let acls = make_group(&client, &url).await.map_err(problem)?;
     let path = format!("{}/{}", url.path(), member::prefix(label.as_deref()));
     let options = CreateMode::EphemeralSequential.with_acls(Acls::new(&acls));
     let created = client.create(&path, &data, &options).await;
-    let (_, sequence) = created.map_err(|error| SessionError::new(&attempt(), &error))?;
+    let (_, sequence) = created.map_err(problem)?;
     Ok((sequence.into_i64(), format!("{path}{sequence}")))
 }
 
@@ -158,7 +177,7 @@ pub(super) async fn name(
     url: ZooKeeperUrl,
     proposal: String,
 ) -> Result<String, SessionError> {
-    let problem = |error| SessionError::new(&format!("failed to name {}", url.path()), &error);
+    let problem = |error| SessionError::of_login(&format!("failed to name {}", url.path()), &error, &url);
     make_group(&client, &url).await.map_err(problem)?;
     loop {
         let (name, stat) = retry_read(|| client.get_data(url.path())).await.map_err(problem)?;
