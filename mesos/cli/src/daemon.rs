@@ -1,6 +1,7 @@
 //! Commands that use Mesos-style flags instead of clap: `master`, `agent`, `local` and `execute`.
 
 use std::future::Future;
+use std::io::IsTerminal;
 use std::net::SocketAddr;
 use std::process::ExitCode;
 
@@ -9,6 +10,7 @@ use mesos_agent::{Agent, AgentFlags, Parts};
 use mesos_auth::Role;
 use mesos_daemon::logging;
 use mesos_daemon::security::findings;
+use mesos_daemon::security::joining::{self, Founded, MasterSetup};
 use mesos_daemon::service::ServiceManager;
 use mesos_master::{Components, Master};
 use stout::flags::Presets;
@@ -35,14 +37,20 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
             "mesos master",
             MASTER,
             rest,
-            daemon(mesos_master::IGNORED_FLAGS, mesos_master::Flags::presets),
+            daemon(mesos_master::IGNORED_FLAGS, |flags| {
+                joining::prepare(flags, Role::Master, note)?;
+                mesos_master::Flags::presets(flags)
+            }),
             master,
         )),
         "agent" => Some(with_flags(
             "mesos agent",
             AGENT,
             rest,
-            daemon(mesos_agent::IGNORED_FLAGS, AgentFlags::presets),
+            daemon(mesos_agent::IGNORED_FLAGS, |flags| {
+                joining::prepare(flags, Role::Agent, note)?;
+                AgentFlags::presets(flags)
+            }),
             agent,
         )),
         "job" => rest.strip_prefix(&["serve".to_owned()]).map(|rest| {
@@ -50,7 +58,10 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
                 "mesos job serve",
                 JOB_SERVER,
                 rest,
-                daemon(&[], mesos_job_server::Flags::presets),
+                daemon(&[], |flags| {
+                    joining::prepare(flags, Role::Framework, note)?;
+                    mesos_job_server::Flags::presets(flags)
+                }),
                 job_server,
             )
         }),
@@ -82,6 +93,7 @@ reason; the manual lists them.
 Examples:
   mesos master --work_dir=/var/lib/mesos                    listen on port 5050 on all interfaces
   mesos master --zk=file:///etc/mesos/zk --quorum=2 --work_dir=/var/lib/mesos    one of three masters
+  mesos master --join=TOKEN --work_dir=/var/lib/mesos       one more master of that cluster
   mesos master --ip=127.0.0.1 --port=0 --work_dir=/tmp/m    listen on loopback only, on a free port
   mesos agents --master 10.0.0.1:5050                       list the registered agents
 
@@ -94,6 +106,7 @@ takes precedence. The other flags of Apache Mesos are ignored with a warning, or
 reason; the manual lists them.
 
 Examples:
+  mesos agent --join=TOKEN --work_dir=/var/lib/mesos-agent  with a token from 'mesos security token'
   mesos agent --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-agent
   mesos agent --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-agent --resources='cpus:4;mem:8192'
   mesos agent --standalone --work_dir=/var/lib/mesos-agent  without a master, for 'mesos containers'
@@ -106,6 +119,7 @@ const JOB_SERVER: (&str, &str) = (
     "Every flag can also be set in the environment: --work_dir is MESOS_WORK_DIR.
 
 Examples:
+  mesos job serve --join=TOKEN --work_dir=/var/lib/mesos-jobs
   mesos job serve --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-jobs
   mesos job serve --master=zk://zk1:2181/mesos --zk=zk://zk1:2181/jobs --quorum=2 --work_dir=jobs
 
@@ -216,6 +230,23 @@ fn announce(program: &str, address: SocketAddr, is_json: bool) {
     if is_json { logging::listening(program, address) } else { note(&format!("{program} at {address}")) }
 }
 
+/// Tells the user how to add to a new cluster. Anything but a terminal may be a log, which must not have a token.
+fn invite(founded: &Founded, work_dir: &std::path::Path) {
+    if !std::io::stderr().is_terminal() {
+        return;
+    }
+    match founded.agent_token() {
+        Ok(token) => note(&format!(
+            "\nTo add an agent within 24 hours, run this on its machine:\n  mesos agent --work_dir=/var/lib/mesos-agent \
+             --join={}\nTo use the cluster from another machine, run this here, and give the token to 'mesos login' there:\n  \
+             mesos security token operator NAME --dir {}\n",
+            token.reveal(),
+            mesos_authority::Authority::held_in(work_dir).display()
+        )),
+        Err(error) => note(&format!("warning: failed to make a token for agents: {error}")),
+    }
+}
+
 async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     if let Err(missing) = flags.check_registry() {
         note(&format!("mesos master: {missing}"));
@@ -227,6 +258,18 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::security::closing::serve(&node)?;
+    joining::check(&node, &flags.joining, flags.access.is_secure())?;
+    let setup = MasterSetup {
+        work_dir: flags.work_dir.as_deref(),
+        access: &flags.access,
+        zk: flags.zk.as_ref(),
+        zk_session_timeout: flags.zk_session_timeout,
+        quorum: flags.quorum,
+    };
+    let work_dir = flags.work_dir.clone().unwrap_or_default();
+    joining::start_master(&node, setup, move |founded| invite(&founded, &work_dir))
+        .await
+        .context("failed to set up the cluster's authority")?;
     let components = Components::load(&node, &flags, verbosity).await?;
     findings::log(&node, &flags, Role::Master);
     let mut master = Master::start_with(&node, flags, components)?;
@@ -259,6 +302,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::security::closing::serve(&node)?;
+    joining::check(&node, &flags.joining, flags.access.is_secure())?;
     // Other processes use paths under the work directory, so they must not depend on the current directory.
     flags.work_dir =
         std::path::absolute(&flags.work_dir).context("failed to resolve --work_dir to an absolute path")?;
@@ -293,6 +337,7 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::security::closing::serve(&node)?;
+    joining::check(&node, &flags.joining, flags.access.is_secure())?;
     mesos_daemon::version::serve(&node)?;
     findings::log(&node, &flags, Role::Framework);
     let modules = tokio::select! {

@@ -71,7 +71,7 @@ pub(crate) fn guard(
     Ok(authorizer)
 }
 
-/// Keeps the security directory current, if the secure profile is selected.
+/// Keeps the security directory current, if the server has one or can get one.
 pub(crate) fn synchronize(node: &Node, flags: &Flags) -> Result<(), AccessError> {
     let Some(synchronizer) = Synchronizer::start(node, &flags.access, Role::Framework)? else {
         return Ok(());

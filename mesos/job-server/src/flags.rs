@@ -14,11 +14,13 @@ stout::flags! {
     pub struct Flags {
         use network: mesos_daemon::flags::NetworkFlags;
         use access: mesos_daemon::flags::AccessFlags;
+        use joining: mesos_daemon::security::joining::JoinFlags;
         use logging: mesos_daemon::flags::LoggingFlags;
         use modules: mesos_modules::ListedFlags;
 
         "Framework" {
-            /// Address of the master: `host:port`, or `zk://host:port,host:port/path`.
+            /// Address of the master: `host:port`, or `zk://host:port,host:port/path`. With --join, it defaults to the
+            /// cluster of the token.
             master: MasterAddress = MasterAddress::Standalone("127.0.0.1:5050".to_owned()),
 
             /// Directory for this server's replica of the jobs.

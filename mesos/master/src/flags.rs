@@ -32,6 +32,7 @@ stout::flags! {
         use logging: LoggingFlags;
         use network: NetworkFlags;
         use access: AccessFlags;
+        use joining: mesos_daemon::security::joining::JoinFlags;
         use modules: ListedFlags;
 
         "Master" {

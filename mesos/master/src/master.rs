@@ -158,7 +158,7 @@ impl Master {
                 info: info.clone(),
                 start_time: node.now(),
                 role_whitelist: flags.role_whitelist(),
-                security: synchronizer.as_ref().map(|synchronizer| Arc::clone(synchronizer.directory())),
+                security: synchronizer.as_ref().and_then(Synchronizer::secure_directory).cloned(),
                 renderer: renderer.clone(),
                 flags,
             }),

@@ -1,11 +1,15 @@
 //! A cluster's certificate authority (CA), and the files that it issues to members.
 //!
 //! The directory holds the CA, the list of members and the ACLs, with one [`Bundle`] per member in
-//! `masters`, `agents`, `operators` and `frameworks`. Only its owner can read any of it.
+//! `masters`, `agents`, `operators` and `frameworks`. Only its owner can read any of it. A member that has joined
+//! with a token has no bundle there.
 
 mod acls;
+mod admission;
 mod catch_up;
 mod certificates;
+mod holder;
+mod invitations;
 mod issuers;
 mod member;
 mod teams;
@@ -16,11 +20,16 @@ use std::io::{self, Error};
 use std::path::{Path, PathBuf};
 
 pub use acls::Grants;
+pub(crate) use admission::VALIDITY_DAYS;
+pub use admission::{AdmissionError, Origin};
 pub use catch_up::CatchUpError;
+pub use holder::{Holder, STANDBY_FILE, Standby};
+pub use invitations::{Invitation, Pending};
 use issuers::Issuers;
 pub use issuers::{Ca, Replacement};
 use libprocess::tls::Settings;
 pub use member::Member;
+pub(crate) use member::environment;
 use mesos_auth::{Bundle, Role, crypto};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -34,6 +43,8 @@ const CA_KEY: &str = "ca.key";
 /// A file of its own, because all others are replaced, and Windows lets nobody read a locked one.
 pub(crate) const LOCK: &str = "lock";
 const MEMBERS: &str = "members.json";
+/// The file with the password of an operator or a framework.
+pub(crate) const PASSWORD: &str = "secret";
 const CLIENT_CONFIG: &str = "config.toml";
 
 /// An open, locked directory. [`save`](Self::save) makes its changes visible to the daemons' bundles.
@@ -228,8 +239,9 @@ impl Authority {
     ///
     /// # Errors
     ///
-    /// Fails if a file cannot be written.
+    /// Fails if the member has joined with a token, or a file cannot be written.
     pub fn rotate(&mut self, index: usize, rotation: Rotation, days: u32) -> io::Result<()> {
+        self.require_own_key(index)?;
         let bundle = self.bundle(&self.state.members[index]);
         let member = &mut self.state.members[index];
         create_directory(&bundle)?;
@@ -241,7 +253,7 @@ impl Authority {
         if rotation.secret && !member.role.is_daemon() {
             let secret = crypto::random_secret()?;
             member.secret_sha256 = Some(crypto::sha256(secret.as_bytes()));
-            write(&bundle.join("secret"), secret + "\n")?;
+            write(&bundle.join(PASSWORD), secret + "\n")?;
         }
         let unknown_key = bundle.join(catch_up::UNKNOWN_JWT_KEY);
         let has_key = bundle.join(Bundle::JWT_KEY).exists() || unknown_key.exists();
@@ -256,6 +268,30 @@ impl Authority {
         Ok(())
     }
 
+    /// Changes the hosts for which [`rotate`](Self::rotate) issues a member's next certificate.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member has joined with a token, or a host is invalid.
+    pub fn set_hosts(&mut self, index: usize, hosts: &str) -> io::Result<()> {
+        self.require_own_key(index)?;
+        self.state.members[index].hosts = member::resolve(hosts).map_err(Error::other)?;
+        Ok(())
+    }
+
+    fn require_own_key(&self, index: usize) -> io::Result<()> {
+        let member = &self.state.members[index];
+        if !member.has_joined() {
+            return Ok(());
+        }
+        Err(Error::other(format!(
+            "the {} '{}' has its own key, and renews its certificate itself; to replace the key, remove it and let it \
+             join again with an empty security directory",
+            member.kind(),
+            member.name
+        )))
+    }
+
     /// Revokes all but the latest certificate of the member at an index, and returns their number.
     pub fn revoke_earlier(&mut self, index: usize) -> usize {
         let serials = &mut self.state.members[index].serials;
@@ -264,7 +300,8 @@ impl Authority {
         count
     }
 
-    /// Revokes the certificates of the member at an index, and deletes its secret, permissions and bundle.
+    /// Revokes the certificates of the member at an index, and deletes its secret, permissions and bundle. The job
+    /// servers of a principal go with it.
     ///
     /// # Errors
     ///
@@ -272,6 +309,10 @@ impl Authority {
     pub fn remove(&mut self, index: usize) -> io::Result<()> {
         let masters = member::master_setting(self.members());
         let member = self.state.members.remove(index);
+        if member.serves_operators {
+            let servers = self.state.members.extract_if(.., |server| server.serves() == Some(&member.name));
+            self.state.revoked.extend(servers.flat_map(|server| server.serials));
+        }
         if !member.role.is_daemon() {
             acls::revoke(&mut self.acls, &member.name);
             self.teams.remove_principal(&member.name);
@@ -304,7 +345,7 @@ impl Authority {
         self.create_masters_key()?;
         let (policy, signed) = self.policy()?;
         write_json(&self.directory.join(Bundle::POLICY), &signed)?;
-        for member in self.members() {
+        for member in self.members().iter().filter(|member| !member.has_joined()) {
             let bundle = self.bundle(member);
             create_directory(&bundle)?;
             if self.stored_serial(member).is_some_and(|serial| self.state.revoked.contains(&serial)) {

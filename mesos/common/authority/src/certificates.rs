@@ -27,7 +27,7 @@ use crate::{Member, files};
 /// The maximum length of a certificate's common name (RFC 5280).
 pub(crate) const COMMON_NAME_MAX: usize = 64;
 
-const DAY_SECONDS: i64 = 24 * 3600;
+pub(crate) const DAY_SECONDS: i64 = 24 * 3600;
 const AUTHORITY_DAYS: i64 = 20 * 365;
 /// How long before its creation a certificate is valid, for hosts whose clocks are behind.
 const BACKDATE_SECONDS: i64 = 3600;
@@ -74,17 +74,37 @@ impl KeyPair {
     /// Issues a new key and certificate to a member.
     pub(crate) fn issue(&self, member: &Member, days: u32) -> io::Result<Self> {
         let key = new_key()?;
-        let subject = name(member.role.name(), &member.name)?.build();
+        Ok(Self { certificate: self.certify(member, None, &key, days)?, issuers: self.intermediates(), key })
+    }
+
+    /// Issues a certificate for a member's own key, which counts as a renewal if the member has one. Returns its serial number, its expiry and its chain in PEM format.
+    pub(crate) fn issue_for(
+        &self,
+        member: &Member,
+        key: &PKeyRef<Public>,
+        days: u32,
+    ) -> io::Result<[String; 3]> {
+        let certificate = self.certify(member, member.serials().map(|(latest, _)| latest), key, days)?;
+        let chain = to_pem(std::iter::once(&certificate).chain(&self.intermediates()))?;
+        Ok([serial(&certificate)?, certificate.not_after().to_string(), chain])
+    }
+
+    fn certify<T: HasPublic>(
+        &self,
+        member: &Member,
+        renews: Option<&String>,
+        key: &PKeyRef<T>,
+        days: u32,
+    ) -> io::Result<X509> {
+        let mut subject = name(member.role.name(), member.common_name())?;
+        if let Some(serial) = renews {
+            subject.append_entry_by_nid(Nid::SERIALNUMBER, serial)?;
+        }
         let end = (now() + i64::from(days) * DAY_SECONDS).min(seconds(self.certificate.not_after())?);
         if seconds(self.certificate.not_after())? <= now() {
             return Err(io::Error::other("the CA has expired, so it cannot issue a valid certificate"));
         }
-        let builder = begin(&subject, &key, end)?;
-        Ok(Self {
-            certificate: self.finish_member(builder, &member.hosts)?,
-            issuers: self.intermediates(),
-            key,
-        })
+        self.finish_member(begin(&subject.build(), key, end)?, &member.hosts)
     }
 
     /// Issues another certificate for the same identity, and returns its chain in PEM format. The subject names the
@@ -198,12 +218,16 @@ impl KeyPair {
     }
 
     pub(crate) fn serial(&self) -> io::Result<String> {
-        Ok(self.certificate.serial_number().to_bn()?.to_hex_str()?.to_string())
+        serial(&self.certificate)
     }
 
     pub(crate) fn expiry(&self) -> String {
         self.certificate.not_after().to_string()
     }
+}
+
+fn serial(certificate: &X509Ref) -> io::Result<String> {
+    Ok(certificate.serial_number().to_bn()?.to_hex_str()?.to_string())
 }
 
 /// Returns the first certificate of a PEM file, and the others.
@@ -214,7 +238,7 @@ pub(crate) fn parse_chain(pem: &str) -> io::Result<(X509, Vec<X509>)> {
 }
 
 /// The empty passphrase keeps OpenSSL from prompting for one.
-fn parse_key(pem: &str) -> io::Result<PKey<Private>> {
+pub(crate) fn parse_key(pem: &str) -> io::Result<PKey<Private>> {
     Ok(PKey::private_key_from_pem_passphrase(pem.as_bytes(), b"")?)
 }
 
@@ -288,7 +312,7 @@ fn name(unit: &str, common_name: &str) -> io::Result<X509NameBuilder> {
     Ok(name)
 }
 
-fn new_key() -> io::Result<PKey<Private>> {
+pub(crate) fn new_key() -> io::Result<PKey<Private>> {
     Ok(PKey::from_ec_key(EcKey::generate(&*EcGroup::from_curve_name(Nid::X9_62_PRIME256V1)?)?)?)
 }
 

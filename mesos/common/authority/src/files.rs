@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{self, Error};
 use std::path::Path;
 
+use mesos_auth::Bundle;
 pub(crate) use mesos_auth::json::read as read_json;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -34,6 +35,15 @@ pub(crate) fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
 
 pub(crate) fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
     write(path, serde_json::to_string_pretty(value)? + "\n")
+}
+
+/// Writes the files that every member has.
+pub(crate) fn write_trust(directory: &Path, authorities: &str, revoked: &[String]) -> io::Result<()> {
+    write(&directory.join(Bundle::CA), authorities)?;
+    write(
+        &directory.join(Bundle::REVOKED),
+        String::from_iter(revoked.iter().flat_map(|serial| [serial, "\n"])),
+    )
 }
 
 /// Reads a file that a directory of an earlier release lacks.

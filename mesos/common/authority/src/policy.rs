@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::certificates::{self, KeyPair};
-use crate::files;
+use crate::{files, succession};
 
 /// Separates these signatures from any others of the CA's key.
 const SIGNATURE_PREFIX: &str = "mesos security policy\n";
@@ -132,9 +132,7 @@ impl Policy {
 
     /// Writes the files that every member has.
     pub(crate) fn write_trust(&self, directory: &Path) -> io::Result<()> {
-        files::write(&directory.join(Bundle::CA), &self.authorities)?;
-        let revoked: String = self.revoked.iter().flat_map(|serial| [serial, "\n"]).collect();
-        files::write(&directory.join(Bundle::REVOKED), revoked)
+        files::write_trust(directory, &self.authorities, &self.revoked)
     }
 
     /// Writes a daemon's files. The policy itself comes last, so that an interrupted update is repeated.
@@ -177,23 +175,14 @@ impl SignedPolicy {
         Ok(ancestors)
     }
 
-    /// Returns whether this policy is `earlier`, or descends from it. Where an earlier release has left a gap in the
-    /// ancestors, a policy that keeps all revocations passes.
+    /// Returns whether this policy is `earlier`, or descends from it.
     ///
     /// # Errors
     ///
     /// Fails if either is invalid.
     pub fn follows(&self, earlier: &Self) -> io::Result<bool> {
-        if self.text == earlier.text {
-            return Ok(true);
-        }
-        let (own, theirs, digest) = (self.contents()?, earlier.contents()?, earlier.digest());
-        let mut same_revision = own.ancestors.iter().filter(|it| it.revision == theirs.revision).peekable();
-        if same_revision.peek().is_some() {
-            return Ok(same_revision.any(|ancestor| digest.starts_with(&ancestor.digest)));
-        }
-        let revoked: HashSet<_> = own.revoked.iter().collect();
-        Ok(own.revision > theirs.revision && theirs.revoked.iter().all(|serial| revoked.contains(serial)))
+        Ok(self.text == earlier.text
+            || succession::may_replace(&self.contents()?, &earlier.contents()?, &earlier.digest()))
     }
 
     /// Reads the policy of a daemon or an authority. A directory of an earlier release has none.

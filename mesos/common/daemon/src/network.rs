@@ -124,6 +124,13 @@ impl NetworkFlags {
         source_toward(peer).filter(|source| *source != peer.ip() && !source.is_loopback())
     }
 
+    /// Returns the hostname and the address that a node will advertise, where the flags or the default route decide.
+    pub(crate) fn identity(&self) -> Result<(Option<String>, Option<IpAddr>), NetworkError> {
+        let listen = self.listen_ip()?;
+        let ip = self.advertise_ip.or(Some(listen).filter(|ip| !ip.is_unspecified()));
+        Ok((self.advertised_hostname(listen), ip.or_else(default_route_address)))
+    }
+
     fn listen_ip(&self) -> Result<IpAddr, NetworkError> {
         match (self.ip, &self.ip_discovery_command) {
             (Some(_), Some(_)) => Err(NetworkError::TwoAddresses),
@@ -158,7 +165,7 @@ pub fn is_on_this_machine(ip: IpAddr) -> bool {
 }
 
 /// Returns the local address of the route to `peer`. Connecting a datagram socket sends nothing.
-fn source_toward(peer: SocketAddr) -> Option<IpAddr> {
+pub(crate) fn source_toward(peer: SocketAddr) -> Option<IpAddr> {
     let any: IpAddr =
         if peer.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
     let socket = UdpSocket::bind((any, 0)).ok()?;

@@ -3,6 +3,7 @@
 pub mod closing;
 pub mod findings;
 pub mod gate;
+pub mod joining;
 pub(crate) mod logins;
 pub mod oidc;
 pub mod permission;
@@ -143,7 +144,7 @@ impl DaemonNode<'_> {
         gate: Option<&Arc<Gate>>,
     ) -> Result<Option<DefaultAuthenticators>, AccessError> {
         if let Some(gate) = gate {
-            let oidc = oidc::authenticator(self.access)?;
+            let oidc = oidc::behind_gate(self.access, gate)?;
             let of_roles = |roles| Arc::new(Entrance::new(gate, roles, oidc.as_ref())) as _;
             return Ok(Some(DefaultAuthenticators::new(self.role, self.roles_by_realm, of_roles)));
         }

@@ -2,15 +2,18 @@
 
 use mesos_access::{Action, ENDPOINT_PATHS, Rule};
 use mesos_auth::Role;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::Member;
 
 /// The permissions of a new operator or framework.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Grants {
     /// The users that it may run tasks as.
     pub users: Vec<String>,
+    /// Whether it may run tasks as every user, including root and the users of images.
+    pub any_user: bool,
     /// The resource roles of a framework.
     pub roles: Vec<String>,
     /// Whether an operator may only view the cluster.
@@ -42,6 +45,7 @@ fn objects(member: &Member, grants: &Grants, action: Action, rule: &Rule) -> Opt
             json!({ "values": Vec::from_iter(ENDPOINT_PATHS.iter().filter(|path| **path != "/logging/toggle")) })
         }
         (Role::Operator, _) if grants.read_only => return is_read(rule).then_some(any),
+        (_, Action::RunTask) if grants.any_user => any,
         (_, Action::RunTask) => json!({ "values": grants.users }),
         (Role::Operator, _) => any,
         (_, Action::UnreserveResources | Action::DestroyVolume) => json!({ "values": [member.name] }),

@@ -109,7 +109,7 @@ impl Authority {
                 }
             }
         }
-        principals.into_iter().try_for_each(|member| self.take_over(member))
+        principals.into_iter().try_for_each(|member| self.adopt_member(member))
     }
 
     /// A policy of an earlier release names the principals and their secrets, but not their certificates.
@@ -129,16 +129,18 @@ impl Authority {
             let marker = self.marker(&member, UNCONFIRMED);
             match self.state.members.iter_mut().find(|own| own.conflicts_with(&member)) {
                 Some(own) => own.secret_sha256 = member.secret_sha256,
-                None => self.take_over(member)?,
+                None => self.adopt_member(member)?,
             }
-            files::write(&marker, "")?;
+            if marker.parent().is_some_and(std::path::Path::exists) {
+                files::write(&marker, "")?;
+            }
         }
         Ok(())
     }
 
     /// Adds a member that another copy has enrolled. Its subdirectory gets no new secret, which would replace its own.
-    fn take_over(&mut self, member: Member) -> io::Result<()> {
-        if !self.bundle(&member).exists() {
+    fn adopt_member(&mut self, member: Member) -> io::Result<()> {
+        if !member.has_joined() && !self.bundle(&member).exists() {
             let team = self.teams().iter().find(|team| team.members.contains(&member.name));
             let (user, role) = team.map(|it| (it.user.as_str(), it.name.as_str())).unzip();
             let bundle = self.create_bundle(&member, user, role)?;
@@ -164,6 +166,9 @@ impl Authority {
 
     /// Deletes the files that would cut a member off if its subdirectory were copied to it.
     fn discard_outdated_files(&self, member: &Member) -> io::Result<()> {
+        if member.has_joined() {
+            return Ok(());
+        }
         let bundle = self.bundle(member);
         let secret = stout::fs::read_if_exists(bundle.join("secret"))?;
         if secret.map(|secret| crypto::sha256(secret.trim_ascii())) != member.secret_sha256 {
@@ -193,14 +198,15 @@ impl Authority {
     ///
     /// Fails if a file cannot be written.
     pub fn record_certificates(&mut self, certificates: &[Certificate]) -> io::Result<BTreeSet<String>> {
-        for node in self.members().iter().filter(|member| member.role.is_daemon()) {
+        for node in self.members().iter().filter(|member| member.role.is_daemon() && !member.has_joined()) {
             files::write(&self.marker(node, UNCONFIRMED), "")?;
         }
         let mut recorded = BTreeSet::new();
         for certificate in certificates {
             let Some((role, name)) = Role::of(certificate) else { continue };
             let serial = certificate.subject_serial.as_ref().unwrap_or(&certificate.serial);
-            if self.state.revoked.contains(serial) {
+            let is_known = |member: &Member| member.has_joined() && member.serials.contains(serial);
+            if self.state.revoked.contains(serial) || self.members().iter().any(is_known) {
                 continue;
             }
             let addresses = certificate.addresses.iter().map(ToString::to_string);
@@ -208,7 +214,7 @@ impl Authority {
             let is_holder = |member: &Member| member.role == role && member.name == name;
             if role.is_daemon() && !self.members().iter().any(is_holder) {
                 let node = Member::node(role, &format!("{name},{}", hosts.join(",")));
-                self.take_over(node.map_err(io::Error::other)?)?;
+                self.adopt_member(node.map_err(io::Error::other)?)?;
             }
             let Some(member) = self.state.members.iter_mut().find(|member| is_holder(member)) else {
                 continue;

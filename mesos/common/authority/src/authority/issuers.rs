@@ -13,7 +13,7 @@ use super::{Authority, CA_KEY, Rotation, files};
 use crate::certificates::{self, KeyPair};
 use crate::policy::Delegation;
 
-const FILE: &str = "issuers.json";
+pub(super) const FILE: &str = "issuers.json";
 
 /// A certificate authority's certificate and key.
 #[derive(Clone, Debug)]
@@ -200,7 +200,10 @@ impl Authority {
                 self.delegate(Duration::from_secs(old.validity_secs))?;
             }
         }
-        (0..self.members().len()).try_for_each(|index| self.rotate(index, Rotation::default(), days))
+        // The masters renew the certificates of the daemons that have joined.
+        let issued: Vec<_> =
+            (0..self.members().len()).filter(|&it| !self.members()[it].has_joined()).collect();
+        issued.into_iter().try_for_each(|index| self.rotate(index, Rotation::default(), days))
     }
 
     /// Revokes the old CA, and with it all of its certificates.

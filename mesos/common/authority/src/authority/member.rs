@@ -8,6 +8,7 @@ use mesos_auth::{Bundle, Role};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::Kind;
 use crate::certificates::COMMON_NAME_MAX;
 
 const HOSTNAME_MAX: usize = 253;
@@ -29,6 +30,19 @@ pub struct Member {
     pub serves_operators: bool,
     pub(super) serials: Vec<String>,
     pub(super) secret_sha256: Option<String>,
+    /// Set unless the authority has made its key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) joined: Option<Enrolment>,
+}
+
+/// What the authority knows of a member that has joined. The principal of job servers has none of it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Enrolment {
+    pub(super) key_sha256: Option<String>,
+    pub(super) port: Option<u16>,
+    /// The principal of a job server.
+    pub(super) principal: Option<String>,
 }
 
 impl Member {
@@ -66,6 +80,7 @@ impl Member {
             serves_operators: false,
             serials: Vec::new(),
             secret_sha256: None,
+            joined: None,
         }
     }
 
@@ -78,7 +93,39 @@ impl Member {
     /// Returns whether it is a master, an agent or a job server.
     #[must_use]
     pub fn is_daemon(&self) -> bool {
-        self.role.is_daemon() || self.serves_operators
+        self.kind().is_daemon()
+    }
+
+    /// Returns what it is.
+    #[must_use]
+    pub fn kind(&self) -> Kind {
+        match self.role {
+            Role::Framework if !self.serves_operators && self.serves().is_none() => Kind::Framework,
+            role => Kind::of_daemon(role),
+        }
+    }
+
+    /// Returns whether it has made its own key, and so has no subdirectory in the authority.
+    #[must_use]
+    pub fn has_joined(&self) -> bool {
+        self.joined.is_some()
+    }
+
+    /// Returns the principal of a job server that has joined.
+    #[must_use]
+    pub fn serves(&self) -> Option<&str> {
+        self.joined.as_ref()?.principal.as_deref()
+    }
+
+    /// Returns the port of a daemon that has joined.
+    #[must_use]
+    pub fn port(&self) -> Option<u16> {
+        self.joined.as_ref()?.port
+    }
+
+    /// Returns the name in its certificate.
+    pub(crate) fn common_name(&self) -> &str {
+        self.serves().unwrap_or(&self.name)
     }
 
     /// Returns the serial number of its latest certificate, and those of the earlier ones that are not revoked.
@@ -87,9 +134,11 @@ impl Member {
         self.serials.split_last()
     }
 
-    /// Returns `HOST:PORT` of a master that listens on the default port.
+    /// Returns `HOST:PORT` of a master. Only one that has joined can have another port than the default.
     pub fn master_address(&self) -> String {
-        if self.name.contains(':') { format!("[{}]:5050", self.name) } else { format!("{}:5050", self.name) }
+        let host = self.hosts.last().filter(|_| self.has_joined()).unwrap_or(&self.name);
+        let port = self.port().unwrap_or(5050);
+        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
     }
 
     pub(super) fn credential(&self) -> Option<Entry> {
@@ -122,7 +171,7 @@ pub(super) fn master_setting(members: &[Member]) -> Option<String> {
 }
 
 /// Returns a shell script that configures the scheduler library and `libmesos.so`.
-pub(super) fn environment(bundle: &Path) -> String {
+pub(crate) fn environment(bundle: &Path) -> String {
     let directory = bundle.to_string_lossy().replace('\'', r"'\''");
     let mut script = format!(
         "# Change this path if you move the directory.\nexport MESOS_FRAMEWORK_SECURITY_DIR='{directory}'\n"
@@ -141,6 +190,10 @@ pub(super) fn environment(bundle: &Path) -> String {
     script
 }
 
+pub(super) fn is_hostname(text: &str) -> bool {
+    is_name(text, HOSTNAME_MAX, "-_.")
+}
+
 pub(super) fn is_name(text: &str, length_max: usize, punctuation: &str) -> bool {
     text.len() <= length_max
         && text.starts_with(|first: char| first.is_ascii_alphanumeric())
@@ -148,10 +201,10 @@ pub(super) fn is_name(text: &str, length_max: usize, punctuation: &str) -> bool 
 }
 
 /// Splits a list of hosts. Peers are identified by address, so the names are resolved if the list has none.
-fn resolve(list: &str) -> Result<Vec<String>, String> {
+pub(super) fn resolve(list: &str) -> Result<Vec<String>, String> {
     let is_address = |host: &String| host.parse::<IpAddr>().is_ok();
     let mut hosts: Vec<_> = list.split(',').map(|host| host.trim().to_ascii_lowercase()).collect();
-    if let Some(host) = hosts.iter().find(|host| !is_address(host) && !is_name(host, HOSTNAME_MAX, "-_.")) {
+    if let Some(host) = hosts.iter().find(|host| !is_address(host) && !is_hostname(host)) {
         return Err(format!(
             "invalid host '{}': expected a hostname or an IP address without a port",
             host.escape_debug()

@@ -14,7 +14,7 @@ use serde_json::Value;
 use super::member::is_name;
 use super::{Authority, Member, acls, files};
 
-const FILE: &str = "teams.json";
+pub(super) const FILE: &str = "teams.json";
 /// The longest name of a Unix user, which is also the limit for a team.
 const NAME_MAX: usize = 32;
 const EXTERNAL_PRINCIPAL_MAX: usize = 320;

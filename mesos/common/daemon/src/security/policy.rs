@@ -15,6 +15,7 @@ use libprocess::tls::Tls;
 use mesos_auth::{PeerPolicy, Role};
 
 use super::gate::Gate;
+use super::joining::routes::{JOIN_ROUTE, STANDBY_ROUTE};
 use super::{bearer_token, oidc, secrets, sync};
 use crate::flags::AccessFlags;
 
@@ -56,6 +57,7 @@ impl DefaultAuthenticators {
 
 pub(super) struct DaemonPolicy {
     gate: Option<Arc<Gate>>,
+    pub(super) shared: Arc<sync::Shared>,
     is_secure: bool,
     /// Checks the senders that the gate does not judge.
     peers: Option<PeerPolicy>,
@@ -83,6 +85,7 @@ impl DaemonPolicy {
             mesos_os::static_host_names().into_iter().chain(mesos_os::hostname()).chain(hostname.cloned());
         Self {
             gate,
+            shared: Arc::default(),
             is_secure: flags.is_secure(),
             peers,
             authenticators,
@@ -183,7 +186,9 @@ impl AccessPolicy for DaemonPolicy {
                 let found = authenticators.realms.iter().find(|(name, _)| *name == realm);
                 found.map_or(&authenticators.operators, |(_, authenticator)| authenticator)
             }
-            (None, "health") => return None,
+            (None, "health" | JOIN_ROUTE) => return None,
+            // Its handler checks for the certificate of a master.
+            (None, STANDBY_ROUTE) => return None,
             // The CA's signature is the credential, so that this works when an operator's has expired.
             (None, sync::PUBLISH_ROUTE) => return None,
             // These are for daemons, and their handlers check the client's certificate.
@@ -198,6 +203,10 @@ impl AccessPolicy for DaemonPolicy {
 
     fn tls(&self) -> Option<Tls> {
         Some(self.gate()?.membership()?.tls.clone())
+    }
+
+    fn generation(&self) -> u64 {
+        self.gate().map_or(0, |gate| gate.generation())
     }
 
     fn reach(&self, to: SocketAddr) -> Reach {

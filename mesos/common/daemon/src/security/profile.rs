@@ -39,7 +39,8 @@ impl<'a, 'b> Profile<'a, 'b> {
         }
         let ip = flags.get("advertise_ip").or(flags.get("ip")).filter(|ip| ip != "0.0.0.0" && ip != "::");
         let host = flags.get("hostname").or(ip.clone()).or_else(mesos_os::hostname).unwrap_or_default();
-        let directory = Path::new(directory.as_deref().unwrap_or(super::DEFAULT_DIRECTORY));
+        let directory = super::joining::secure_directory(flags, role);
+        let directory = directory.as_deref().unwrap_or(Path::new(super::DEFAULT_DIRECTORY));
         let bundle = Bundle::find(directory, role, &host)
             .or_else(|error| Bundle::find(directory, role, ip.as_ref().ok_or(error)?));
         let mut profile = Self { flags, bundle: bundle.map_err(|error| format!("{SOURCE}: {error}"))? };

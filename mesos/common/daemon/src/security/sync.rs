@@ -1,13 +1,13 @@
-//! Keeps a daemon's security directory current under the secure profile.
+//! Keeps a daemon's security directory current, under the secure profile or once it has joined an authority.
 //!
 //! Each daemon asks the leading master for the signed policy and for the renewal of its certificate. The one with
 //! the later policy passes it to the other, so a master that has missed a revocation learns it when it leads.
 
 mod directory;
 mod follower;
-mod routes;
+pub(super) mod routes;
+mod shared;
 
-use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -20,7 +20,10 @@ use mesos_auth::Role;
 use mesos_authority::{CertificateStatus, SignedPolicy};
 use mesos_coordination::MasterDetector;
 use serde::{Deserialize, Serialize};
+pub(super) use shared::Shared;
 
+use super::gate::Gate;
+use super::joining::upkeep::Upkeep;
 use crate::access::AccessError;
 use crate::flags::AccessFlags;
 
@@ -31,7 +34,7 @@ pub const POLICY_PATH: &str = "/security/policy";
 /// The path that returns a [`Status`].
 pub const STATUS_PATH: &str = "/security/status";
 
-const ID: &str = "security";
+pub(super) const ID: &str = "security";
 pub(super) const PUBLISH_ROUTE: &str = "publish";
 /// The route at which daemons compare policies.
 pub(super) const POLICY_ROUTE: &str = "policy";
@@ -49,7 +52,7 @@ const OVERDUE: &str = "security/certificate_overdue";
 const REVISION: &str = "security/policy_revision";
 const FAILED_LOGINS: &str = "security/failed_logins";
 
-/// The descriptions of the metrics that every daemon has under the secure profile.
+/// The descriptions of the metrics of every daemon that is a member of an authority.
 pub const METRICS: [Described; 4] = [
     Described::gauge(
         SECONDS_LEFT,
@@ -117,32 +120,37 @@ pub type AgentCount = Box<dyn Fn() -> BoxFuture<'static, Option<usize>> + Send +
 #[derive(Clone, Debug)]
 pub struct Synchronizer {
     pid: Pid<SyncProcess>,
-    directory: Arc<Directory>,
+    secure: Option<Arc<Directory>>,
 }
 
 impl Synchronizer {
-    /// Starts the actor, if the secure profile is selected.
+    /// Starts the actor, if the secure profile is selected or the daemon can become a member while it runs.
     ///
     /// # Errors
     ///
     /// Fails if the directory is invalid, or the node already has such an actor.
     pub fn start(node: &Node, flags: &AccessFlags, role: Role) -> Result<Option<Self>, AccessError> {
-        if !flags.is_secure() {
+        let can_join = Gate::of(node).is_some_and(|gate| gate.role() == role && gate.directory().is_some());
+        if !flags.is_secure() && !can_join {
             return Ok(None);
         }
-        let directory = Arc::new(Directory::open(&flags.security_dir, role).map_err(AccessError::Profile)?);
+        let shared = Shared::of(node);
+        let secure = flags.is_secure().then(|| Directory::open(&flags.security_dir, role));
+        let secure = secure.transpose().map_err(AccessError::Profile)?.map(|it| shared.set_directory(it));
         let process = SyncProcess {
-            follower: Some(Follower::new(node, Arc::clone(&directory))),
-            directory: Arc::clone(&directory),
+            role,
+            shared,
+            worker: Some(Worker::default()),
             agent_count: Arc::default(),
             detector: None,
-            leader: None,
             interval: INTERVAL_MIN,
-            _gauges: gauges(node, &directory),
+            round: 0,
+            gauges: secure.as_ref().map(|directory| gauges(node, directory)),
             failed_logins: node.metrics().counter(FAILED_LOGINS).ok().map(|counter| (counter, 0)),
         };
+        node.metrics().describe(&METRICS);
         let pid = node.spawn_as(ID, process).map_err(|error| AccessError::Profile(error.to_string()))?;
-        Ok(Some(Self { pid, directory }))
+        Ok(Some(Self { pid, secure }))
     }
 
     /// Gets updates from the leaders that a detector reports.
@@ -150,7 +158,12 @@ impl Synchronizer {
         let pid = self.pid.clone();
         detector.watch(Box::new(move |leader| {
             let address = leader.ok().flatten().map(|leader| leader.pid.address());
-            pid.tell(move |process, _cx| process.leader = address);
+            pid.tell(move |process, cx| {
+                process.shared.set_leader(address);
+                if process.gauges.is_none() {
+                    process.update(cx);
+                }
+            });
         }));
         self.pid.tell(move |process, _cx| process.detector = Some(detector));
     }
@@ -162,59 +175,96 @@ impl Synchronizer {
         });
     }
 
-    /// Returns the daemon's directory.
+    /// Returns the daemon's directory, under the secure profile.
     #[must_use]
-    pub fn directory(&self) -> &Arc<Directory> {
-        &self.directory
+    pub fn secure_directory(&self) -> Option<&Arc<Directory>> {
+        self.secure.as_ref()
     }
 }
 
 struct SyncProcess {
-    directory: Arc<Directory>,
+    role: Role,
+    shared: Arc<Shared>,
     /// Shared with the routes.
     agent_count: Arc<OnceLock<AgentCount>>,
     /// `None` while an update is in progress.
-    follower: Option<Follower>,
+    worker: Option<Worker>,
     /// Kept, because a detector stops when it is dropped.
     detector: Option<Arc<dyn MasterDetector>>,
-    leader: Option<SocketAddr>,
     interval: Duration,
-    _gauges: Vec<PullGauge>,
+    /// Counts the updates, so that only the latest timer starts one.
+    round: u64,
+    /// `None` until the daemon is a member.
+    gauges: Option<Vec<PullGauge>>,
     /// The metric, and the value that it has.
     failed_logins: Option<(Counter, u64)>,
 }
 
+#[derive(Default)]
+struct Worker {
+    /// `None` until the daemon is a member.
+    follower: Option<Follower>,
+    upkeep: Upkeep,
+}
+
+impl Worker {
+    /// Returns the interval that the leader asks for.
+    async fn update(&mut self, node: &Node, role: Role, shared: &Shared) -> Option<Duration> {
+        let (directory, leader) = (shared.directory(node), shared.leader());
+        let mut interval = None;
+        if let Some(directory) = &directory {
+            let follower = self.follower.get_or_insert_with(|| Follower::new(node, Arc::clone(directory)));
+            interval = follower.update(leader).await;
+        }
+        if let Some(leader) = leader {
+            self.upkeep.run(node, role, directory.as_deref(), leader).await;
+        }
+        interval
+    }
+}
+
 impl SyncProcess {
-    /// Updates run on a timer and not when the leader changes, so that they add no burst to a failover.
+    /// A member's updates run on a timer and not when the leader changes, so that they add no burst to a failover.
     fn update(&mut self, cx: &mut Context<Self>) {
-        let Some(mut follower) = self.follower.take() else { return };
-        let leader = self.leader;
+        let Some(mut worker) = self.worker.take() else { return };
+        self.round += 1;
+        let (node, role, shared) = (cx.node().clone(), self.role, Arc::clone(&self.shared));
         let update = async move {
-            let interval = follower.update(leader).await;
-            (follower, interval)
+            let interval = worker.update(&node, role, &shared).await;
+            (worker, interval)
         };
-        cx.spawn(update, |process, cx, (follower, interval)| {
-            process.follower = Some(follower);
+        cx.spawn(update, |process, cx, (worker, interval)| {
+            process.worker = Some(worker);
             process.interval = interval.unwrap_or(process.interval).clamp(INTERVAL_MIN, INTERVAL_MAX);
+            if process.gauges.is_none() {
+                process.gauges = process.shared.directory(cx.node()).map(|it| gauges(cx.node(), &it));
+            }
             if let Some((counter, counted)) = &mut process.failed_logins {
                 let failures = super::logins::failures();
                 counter.add(failures - *counted);
                 *counted = failures;
             }
-            cx.delay(process.interval, Self::update);
+            let round = process.round;
+            cx.delay(process.interval, move |process: &mut Self, cx| {
+                if process.round == round {
+                    process.update(cx);
+                }
+            });
         });
     }
 }
 
 impl Process for SyncProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        routes::install(cx, &self.directory, &self.agent_count);
+        routes::install(cx, self.role, &self.shared, &self.agent_count);
+        if self.role == Role::Master {
+            super::joining::routes::install(cx, &self.shared);
+        }
         self.update(cx);
     }
 }
 
 fn gauges(node: &Node, directory: &Arc<Directory>) -> Vec<PullGauge> {
-    node.metrics().describe(&METRICS);
     let gauge = |name: &str, value: fn(Status) -> f64| {
         let directory = Arc::clone(directory);
         node.metrics().pull(name, move || value(directory.status())).ok()

@@ -70,11 +70,11 @@ impl Directory {
         self.role
     }
 
-    pub(super) fn status(&self) -> Status {
+    pub(in crate::security) fn status(&self) -> Status {
         self.state.lock().status.clone()
     }
 
-    pub(super) fn revision(&self) -> u64 {
+    pub(in crate::security) fn revision(&self) -> u64 {
         self.state.lock().status.policy.revision
     }
 
@@ -118,7 +118,7 @@ impl Directory {
         Ok(())
     }
 
-    pub(super) fn install_policy(&self, policy: &SignedPolicy) -> Result<(), InstallError> {
+    pub(in crate::security) fn install_policy(&self, policy: &SignedPolicy) -> Result<(), InstallError> {
         let files = self.files.lock();
         policy.install(&self.bundle.directory)?;
         drop(files);

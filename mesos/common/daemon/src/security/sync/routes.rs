@@ -15,14 +15,14 @@ use tracing::info;
 
 use super::{
     AgentCount, BODY_BYTES_MAX, CERTIFICATE_ROUTE, Comparison, Directory, POLICY_ROUTE, PUBLISH_ROUTE,
-    REQUESTS_PER_SECOND, Renewal, SyncProcess, Version,
+    REQUESTS_PER_SECOND, Renewal, Shared, SyncProcess, Version,
 };
 use crate::requests::Audit;
 
 /// How long a response waits for the number of agents.
 const COUNT_TIMEOUT: Duration = Duration::from_secs(1);
 
-type Outcome = Result<Response, Response>;
+pub(in crate::security) type Outcome = Result<Response, Response>;
 type Handler = fn(Server, Request) -> BoxFuture<'static, Outcome>;
 
 #[derive(Clone)]
@@ -34,20 +34,25 @@ struct Server {
 
 pub(super) fn install(
     cx: &mut Context<SyncProcess>,
-    directory: &Arc<Directory>,
+    role: Role,
+    shared: &Arc<Shared>,
     agent_count: &Arc<OnceLock<AgentCount>>,
 ) {
-    let server = Server {
-        node: cx.node().clone(),
-        directory: Arc::clone(directory),
-        agent_count: Arc::clone(agent_count),
-    };
+    let node = cx.node().clone();
     let mut serve = |path: &str, help: &'static str, handler: Handler| {
-        let server = server.clone();
+        let (node, shared, agent_count) = (node.clone(), Arc::clone(shared), Arc::clone(agent_count));
         cx.serve_with(Route::new(path).help(help).body_bytes_max(BODY_BYTES_MAX), move |request: Request| {
-            Reply::later(
-                handler(server.clone(), request).map(|outcome| outcome.unwrap_or_else(|refusal| refusal)),
-            )
+            let server = shared.directory(&node).map(|directory| Server {
+                node: node.clone(),
+                directory,
+                agent_count: Arc::clone(&agent_count),
+            });
+            Reply::later(async move {
+                let Some(server) = server else {
+                    return Response::not_found().with_text("This daemon has not joined an authority");
+                };
+                handler(server, request).await.unwrap_or_else(|refusal| refusal)
+            })
         });
     };
     serve(
@@ -58,7 +63,7 @@ pub(super) fn install(
                 .boxed()
         },
     );
-    if directory.role() != Role::Master {
+    if role != Role::Master {
         return;
     }
     serve(PUBLISH_ROUTE, "Installs a policy that the cluster's CA has signed (POST).", |server, request| {
@@ -131,13 +136,13 @@ fn require(method: Method, request: &Request) -> Result<(), Response> {
     }
 }
 
-fn parse<T: DeserializeOwned>(request: &Request) -> Result<T, Response> {
+pub(in crate::security) fn parse<T: DeserializeOwned>(request: &Request) -> Result<T, Response> {
     require(Method::POST, request)?;
     serde_json::from_slice(&request.body)
         .map_err(|error| Response::bad_request(format!("invalid request: {error}")))
 }
 
-fn json(body: &impl Serialize) -> Outcome {
+pub(in crate::security) fn json(body: &impl Serialize) -> Outcome {
     serde_json::to_vec(body).map(Response::json).map_err(failed)
 }
 
@@ -145,6 +150,6 @@ fn not_a_daemon() -> Response {
     Response::forbidden("This endpoint requires the certificate of a master, an agent or a job server")
 }
 
-fn failed(error: impl std::fmt::Display) -> Response {
+pub(in crate::security) fn failed(error: impl std::fmt::Display) -> Response {
     Response::internal_server_error(error.to_string())
 }
