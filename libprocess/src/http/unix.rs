@@ -19,7 +19,11 @@ impl Transport for UnixStream {
         let mut inbound = Inbound::new(peer, None, false);
         inbound.process = self.peer_cred().ok().and_then(|credentials| {
             let id = credentials.pid()?.try_into().ok()?;
-            Some(PeerProcess { id, user: credentials.uid(), accepted: tokio::time::Instant::now().into_std() })
+            Some(PeerProcess {
+                id,
+                user: credentials.uid(),
+                accepted: tokio::time::Instant::now().into_std(),
+            })
         });
         inbound
     }

@@ -3,6 +3,7 @@
 mod cdi;
 mod configuration;
 mod engine;
+mod executors;
 mod failures;
 mod oracle;
 
