@@ -212,7 +212,9 @@ fn network(flags: &NetworkFlags, ip: IpAddr) -> NetworkFlags {
 
 async fn listen(address: SocketAddr, builder: std::io::Result<NodeBuilder>) -> Result<Node, StartError> {
     let node = builder.map_err(StartError::Node)?.start().await;
-    node.map_err(|source| StartError::Listen { address, source })
+    let node = node.map_err(|source| StartError::Listen { address, source })?;
+    mesos_daemon::security::closing::serve(&node).map_err(StartError::Node)?;
+    Ok(node)
 }
 
 async fn agent(options: &Options, master: SocketAddr, number: usize) -> Result<(Node, Agent), StartError> {

@@ -15,6 +15,7 @@ use anyhow::Context as _;
 use crate::args::Doctor;
 use crate::output::line;
 use cluster::Cluster;
+pub(super) use cluster::replicas_in;
 use machine::Machine;
 use report::Report;
 

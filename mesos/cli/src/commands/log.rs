@@ -8,8 +8,10 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 use base64::Engine as _;
 use libprocess::Node;
+use mesos_auth::Role;
 use mesos_coordination::ZooKeeperUrl;
 use mesos_daemon::flags::LoggingFlags;
+use mesos_daemon::security::gate::Storage;
 use mesos_log::offline::{self, Action, Summary, Value};
 use mesos_log::{Log, Network, Options, Reader, Status};
 use serde_json::json;
@@ -52,7 +54,20 @@ fn must_exist(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Records whether the daemon is closed whose log may be created at `path`. It would take a new log for inherited.
+fn settle_stage(path: &Path) -> anyhow::Result<()> {
+    let path = std::path::absolute(path)?;
+    let logs = [("replicated_log", Role::Master), (mesos_job_server::LOG_DIRECTORY, Role::Framework)];
+    let log = logs.into_iter().find(|(name, _)| path.ends_with(name));
+    let Some(((state, role), work_dir)) = log.zip(path.parent()) else { return Ok(()) };
+    let settled = Storage { work_dir: work_dir.to_owned(), state }.settle(role);
+    settled
+        .map(drop)
+        .with_context(|| format!("cannot record in '{}' that its daemon is closed", work_dir.display()))
+}
+
 fn initialize(args: &ReplicaFiles) -> anyhow::Result<()> {
+    settle_stage(&args.path)?;
     let changed = offline::initialize(&args.path)?;
     if args.json {
         return line(&json!({ "initialized": changed }).to_string());
@@ -167,6 +182,7 @@ async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
     // Non-fatal problems, such as corruption that the replica recovers from, are reported only in the log.
     let logging = LoggingFlags { logging_level: "WARNING".to_owned(), ..LoggingFlags::default() };
     mesos_daemon::logging::init(&logging, "mesos-log")?;
+    settle_stage(&group.path)?;
     let address = SocketAddr::new(group.ip, group.port);
     let node = Node::builder().bind(address).start().await;
     let node = node.with_context(|| format!("cannot listen on {address}"))?;

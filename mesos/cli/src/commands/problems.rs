@@ -1,12 +1,17 @@
-//! `mesos problems`: the jobs and agents that need attention.
+//! `mesos problems`: the jobs, agents and open daemons that need attention.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Result, anyhow};
+use futures::StreamExt;
 use mesos_api::ext::v1::response::list_absent_agents::agent::State;
 use mesos_api::v1::FrameworkId;
 use mesos_api::v1::master::Call;
+use mesos_api::v1::master::response::get_agents::Agent;
+use mesos_daemon::security::closing::Access;
+use mesos_daemon::security::findings::INHERITED;
+use mesos_daemon::security::gate::Stage;
 use mesos_job_api::view::BrokenJob;
 use serde::Serialize;
 use serde_json::json;
@@ -14,12 +19,16 @@ use tokio::time::timeout;
 
 use super::agent_name::absent_agents;
 use super::job::{Client, job_frameworks};
+use super::security::check::{abbreviate, access};
 use crate::api::Api;
 use crate::args::job::Server;
 use crate::output::{plain, table};
 
 /// A job server that hangs must not delay the report on the agents for long.
 const JOBS_TIMEOUT: Duration = Duration::from_secs(15);
+/// Nor must agents that this machine cannot reach delay it. `mesos doctor` waits for all of them.
+const ACCESS_TIMEOUT: Duration = Duration::from_secs(2);
+const CONCURRENCY: usize = 32;
 
 #[derive(Serialize)]
 struct Problem {
@@ -52,7 +61,9 @@ pub(super) async fn problems(args: &Server) -> Result<Vec<u8>> {
             "no job was checked, because no job server was found; start 'mesos job serve', or set --server"
         );
     }
-    problems.extend(of_agents(&master).await?);
+    let agents = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents;
+    problems.extend(of_agents(&master, &agents).await?);
+    problems.extend(of_access(args, &master, &agents).await);
     if args.json {
         return Ok(format!("{}\n", json!(problems)).into());
     }
@@ -81,7 +92,26 @@ async fn of_jobs(args: &Server, frameworks: &BTreeSet<FrameworkId>) -> Result<Ve
     Ok(problems)
 }
 
-async fn of_agents(master: &Api) -> Result<Vec<Problem>> {
+/// Lists the daemons that are open because of their inherited state. An open master stands for the whole cluster.
+async fn of_access(args: &Server, master: &Api, agents: &[Agent]) -> Option<Problem> {
+    let is_inherited = |access: &Access| access.stage == Some(Stage::Inherited);
+    let reason = format!("{}; {}", INHERITED.problem, INHERITED.fix);
+    if access(master).await.as_ref().is_some_and(is_inherited) {
+        return Some(Problem::new("cluster", "-", "open", &reason));
+    }
+    let job_servers = args.addresses.server.iter().map(|address| {
+        Api::new("job server", "", address.clone(), args.master.timeout).with_credentials(&args.master.login)
+    });
+    let daemons = job_servers.chain(agents.iter().filter_map(|agent| master.agent(agent).ok()));
+    let responses = futures::stream::iter(daemons).map(|api| async move { access(&api).await });
+    let responses = responses.buffer_unordered(CONCURRENCY).take_until(tokio::time::sleep(ACCESS_TIMEOUT));
+    let open = responses.collect::<Vec<_>>().await.into_iter().flatten().filter(is_inherited);
+    let open: BTreeSet<_> = open.map(|access| access.address.to_string()).collect();
+    let names = abbreviate(&Vec::from_iter(open.iter().map(String::as_str)));
+    (!open.is_empty()).then(|| Problem::new("daemon", &names, "open", &reason))
+}
+
+async fn of_agents(master: &Api, agents: &[Agent]) -> Result<Vec<Problem>> {
     let mut problems = Vec::new();
     for agent in absent_agents(master).await? {
         let (state, reason) = match agent.state() {
@@ -98,7 +128,6 @@ async fn of_agents(master: &Api) -> Result<Vec<Problem>> {
             reason,
         ));
     }
-    let agents = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents;
     for agent in agents.iter().filter(|it| !it.active && !it.deactivated() && it.drain_info.is_none()) {
         let reason = "it has lost its connection to the master, and gets no new tasks";
         problems.push(Problem::new("agent", &agent.agent_info.hostname, "disconnected", reason));

@@ -78,14 +78,17 @@ fn master_and_agent(sandbox: &Sandbox) -> (Node, Node) {
 }
 
 #[test]
-fn open_cluster_passes_with_a_single_master_and_the_findings_of_security_check() {
+fn closed_cluster_passes_with_a_single_master_and_the_findings_of_security_check() {
     let Some(sandbox) = Sandbox::new() else { return };
     let _disk = disk(&sandbox, 4096);
     let (master, agent) = master_and_agent(&sandbox);
     let diagnosis = sandbox.check_cluster(&master.address);
     diagnosis.assert_codes(&[]);
     diagnosis.assert_reports("single-master", "the cluster: it has one master");
-    diagnosis.assert_reports("security-tls", &format!("master {}, agent {}", master.address, agent.address));
+    diagnosis.assert_reports("security-owner-tasks", &format!("agent {}", agent.address));
+    let is_about_master =
+        |it: &&Value| it["subjects"].to_string().contains(&format!("master {}", master.address));
+    assert_eq!(diagnosis.report["findings"].as_array().unwrap().iter().find(is_about_master), None);
 
     let checked =
         finish(mesos(&sandbox.scratch).args(["security", "check", "--json", "--master", &master.address]));
@@ -149,8 +152,8 @@ fn master_that_advertises_a_wrong_or_loopback_address_is_reported() {
         (5060, "127.0.0.1".to_owned(), "address-loopback"),
     ] {
         let address = format!("{}:{port}", Lan::ip(0));
-        let _master =
-            lan.on(0, || Node::master(&sandbox, &address, &format!("master --advertise_ip={advertised}")));
+        let words = format!("master --advertise_ip={advertised} --trusted_networks={}", Lan::ip(lan.hub()));
+        let _master = lan.on(0, || Node::master(&sandbox, &address, &words));
         let diagnosis = sandbox.check_cluster(&address);
         diagnosis.assert_codes(&[&format!("error {code}")]);
         diagnosis.assert_reports(code, &format!("master {advertised}:{port}: "));

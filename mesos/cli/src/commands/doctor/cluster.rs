@@ -14,6 +14,7 @@ use mesos_auth::Role;
 pub(super) use daemon::{ClockOffset, Daemon, Route, Version};
 pub(super) use leader::{LeaderError, LeaderView, ListedAgent};
 pub(super) use release_change::{Facts, ReleaseChange};
+pub(crate) use zookeeper::replicas_in;
 
 use crate::args::Doctor;
 use crate::leader::Leader;

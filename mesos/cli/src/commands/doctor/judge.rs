@@ -1,5 +1,6 @@
 //! Turns facts into findings. Nothing here reads a clock, a file or a socket.
 
+mod access;
 mod addresses;
 mod clocks;
 mod host;
@@ -24,6 +25,7 @@ const UPGRADE: &str = "upgrade the daemon to this release";
 pub(super) fn cluster(cluster: &Cluster) -> Vec<Finding> {
     let mut findings = Vec::from_iter(cluster.leader.as_ref().err().map(leader));
     findings.extend(addresses::judge(cluster));
+    findings.extend(access::judge(cluster));
     findings.extend(clocks::judge(cluster));
     findings.extend(versions::judge(cluster));
     findings.extend(cluster.release_change.iter().flat_map(release_change::judge));

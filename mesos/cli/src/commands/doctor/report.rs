@@ -72,7 +72,7 @@ impl Report {
         let mut lines: Vec<String> = shown.iter().map(|entry| entry.line()).collect();
         if !expected.is_empty() {
             lines.push(format!(
-                "'mesos local' trusts every user of this machine; --strict adds {} warnings about security and availability",
+                "'mesos local' is not for production; --strict adds {} warnings about security and availability",
                 expected.len()
             ));
         }

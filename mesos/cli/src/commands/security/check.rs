@@ -10,8 +10,10 @@ use libprocess::http::{Certificate, Method, StatusCode};
 use mesos_api::ext::v1::{SecretCall, secret_call};
 use mesos_api::v1::agent;
 use mesos_api::v1::master::Call;
-use mesos_auth::authority::{Authority, Member};
-use mesos_auth::{CertificateStatus, DIALBACK_PATH, Role, SignedPolicy};
+use mesos_auth::{DIALBACK_PATH, Role};
+use mesos_authority::{Authority, Member};
+use mesos_authority::{CertificateStatus, SignedPolicy};
+use mesos_daemon::security::closing::{self, Access};
 use mesos_daemon::security::findings::{Daemon, Finding};
 use mesos_daemon::security::sync::{STATUS_PATH, Status, Version};
 use serde_json::{Map, Value, json};
@@ -65,14 +67,20 @@ const WRONG_KEY: Finding = Finding {
 pub(crate) async fn examine_as(role: Role, api: &Api) -> Result<Daemon> {
     let flags = flags(role, api).await?;
     let is_secure = flags.get("profile").is_some_and(|profile| profile == "secure");
-    let plaintext = api.url("/health").replacen("https:", "http:", 1);
-    let directory = async { status(api).await.ok() };
+    let access = access(api).await;
+    let has_certificate = is_secure || access.as_ref().is_some_and(|access| access.has_joined);
     Ok(Daemon {
         flags,
-        accepts_plaintext: api.probe(&plaintext).await == Some(StatusCode::OK),
+        accepts_plaintext: api.accepts_plaintext().await,
         authenticates_peers: api.probe(&api.url(DIALBACK_PATH)).await == Some(StatusCode::FORBIDDEN),
-        directory: if is_secure { directory.await } else { None },
+        directory: if has_certificate { status(api).await.ok() } else { None },
+        access,
     })
+}
+
+/// Returns whom a daemon admits, if it says so.
+pub(crate) async fn access(api: &Api) -> Option<Access> {
+    serde_json::from_slice(&api.endpoint(Method::GET, closing::STATUS_PATH).await.ok()?).ok()
 }
 
 async fn flags(role: Role, api: &Api) -> Result<Map<String, Value>> {

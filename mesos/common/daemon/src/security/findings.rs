@@ -9,6 +9,8 @@ use serde_json::{Map, Value};
 use stout::flags::Flags;
 use tracing::warn;
 
+use super::closing::Access;
+use super::gate::{Networks, Stage};
 use super::sync::Status;
 
 const PROFILE: &str = "use --profile=secure";
@@ -33,8 +35,10 @@ pub struct Daemon {
     pub accepts_plaintext: bool,
     /// Whether it rejects messages with a forged sender.
     pub authenticates_peers: bool,
-    /// The state of its security directory, under the secure profile.
+    /// The state of its security directory, if it has a certificate.
     pub directory: Option<Status>,
+    /// Whom it admits. Apache Mesos and earlier releases do not report that.
+    pub access: Option<Access>,
 }
 
 /// A condition for being safe, then the fields of a [`Finding`].
@@ -42,7 +46,28 @@ type Check = (fn(&Daemon) -> bool, &'static str, &'static str, &'static str);
 
 const UNAUTHENTICATED_PEERS: &str = "legacy-peers";
 
+/// The finding about a daemon that is open because of its inherited state.
+pub const INHERITED: Finding = Finding {
+    id: "inherited",
+    problem: "anyone who can reach it can run commands, because it has the state of an open cluster",
+    fix: "run 'mesos security close' on a master's machine, or accept this with --profile=open",
+};
+
+/// The findings that do not apply to a closed daemon. For one that has yet to be closed, [`INHERITED`] stands for them.
+const ABOUT_STRANGERS: [&str; 8] =
+    ["tls", "peers", UNAUTHENTICATED_PEERS, "http-read", "http-write", "agents", "frameworks", "executors"];
+
 const COMMON: &[Check] = &[
+    (|it| it.stage() != Some(Stage::Inherited), INHERITED.id, INHERITED.problem, INHERITED.fix),
+    (
+        |it| {
+            it.stage() != Some(Stage::Closed)
+                || !it.access.iter().flat_map(Access::networks).any(Networks::has_everyone)
+        },
+        "trusted-everyone",
+        "its trusted networks have every address, so anyone can run commands",
+        "list only the machines that have no credential",
+    ),
     (|it| !it.accepts_plaintext, "tls", "traffic and passwords are not encrypted", PROFILE),
     (
         |it| it.authenticates_peers,
@@ -69,7 +94,7 @@ const COMMON: &[Check] = &[
         "set --authenticate_http_readwrite",
     ),
     (
-        |it| it.acls().is_none_or(|acls| !acls.is_permissive()),
+        |it| it.has_acls_of_authority() || it.acls().is_none_or(|acls| !acls.is_permissive()),
         "acls",
         "actions without an ACL are allowed",
         "set permissive to false in the ACLs",
@@ -87,13 +112,18 @@ const COMMON: &[Check] = &[
         "run 'mesos security delegate', or 'mesos security rotate' and copy the directory; for the CA, see 'replace-ca'",
     ),
     (
-        |it| it.flags.contains_key("allowed_hosts") && !it.lists("allowed_hosts", "*"),
+        |it| {
+            (it.is_gated() || it.flags.get("allowed_hosts").is_some_and(Value::is_string))
+                && !it.lists("allowed_hosts", "*")
+        },
         "hosts",
         "a website can reach the daemon by DNS rebinding",
         "set --allowed_hosts",
     ),
     (
-        |it| it.text("allow_jsonp") == "false",
+        |it| {
+            it.text("allow_jsonp") == "false" || (it.is_gated() || it.is_secure()) && !it.is_on("allow_jsonp")
+        },
         "jsonp",
         "a website can read endpoints with JSONP",
         "set --no-allow_jsonp",
@@ -101,7 +131,7 @@ const COMMON: &[Check] = &[
 ];
 
 const ROOT: Check = (
-    |it| it.acls().is_none_or(|acls| !allows_root(&acls)),
+    |it| it.has_acls_of_authority() || it.acls().is_none_or(|acls| !allows_root(&acls)),
     "root",
     "any principal can run tasks as root",
     "restrict run_tasks in the ACLs",
@@ -132,6 +162,12 @@ const AGENT: &[Check] = &[
         "executors",
         "anyone can impersonate an executor",
         "set --jwt_secret_key and --authenticate_http_executors",
+    ),
+    (
+        |it| it.stage() != Some(Stage::Closed) || it.recognizes_tasks(),
+        "owner-tasks",
+        "without cgroups, a task that runs as the agent's user or as root cannot be told from the owner, and may do everything",
+        "run the agent as root with cgroups and --launcher=linux, or run tasks as other users",
     ),
     (|it| it.is_on("switch_user"), "task-user", "tasks run as the agent's user", "set --switch_user"),
     (
@@ -200,9 +236,34 @@ impl Daemon {
         COMMON
             .iter()
             .chain(specific)
-            .filter(|(is_safe, ..)| !is_safe(self))
+            .filter(|(is_safe, id, ..)| !(is_safe(self) || self.is_gated() && ABOUT_STRANGERS.contains(id)))
             .map(|&(_, id, problem, fix)| Finding { id, problem, fix })
             .collect()
+    }
+
+    /// Returns its stage, if it has one.
+    #[must_use]
+    pub fn stage(&self) -> Option<Stage> {
+        self.access.as_ref()?.stage
+    }
+
+    /// Returns whether it is closed, or has yet to be.
+    fn is_gated(&self) -> bool {
+        matches!(self.stage(), Some(Stage::Closed | Stage::Inherited))
+    }
+
+    fn has_acls_of_authority(&self) -> bool {
+        self.is_gated() && self.text("acls").is_empty()
+    }
+
+    /// An unset `--launcher` shows in the isolators that need the one with cgroups. Windows has a credential file.
+    fn recognizes_tasks(&self) -> bool {
+        let has_isolator =
+            |prefix| self.text("isolation").split(',').any(|name| name.trim().starts_with(prefix));
+        match self.text("launcher") {
+            "" => ["cgroups", "namespaces/", "filesystem/linux", "windows/"].into_iter().any(has_isolator),
+            launcher => launcher != "posix",
+        }
     }
 
     fn text(&self, flag: &str) -> &str {
@@ -249,8 +310,12 @@ fn allows_root(acls: &Acls) -> bool {
 
 /// Logs the weaknesses of a daemon that is starting. On loopback, only the limit of peer authentication matters.
 pub fn log(node: &Node, flags: &impl Flags, role: Role) {
-    if super::gate::Gate::of(node).is_some_and(|gate| gate.is_closed()) {
-        return;
+    match super::gate::Gate::of(node).map(|gate| gate.stage()) {
+        Some(Stage::Closed) => return,
+        Some(Stage::Inherited) => {
+            return warn!(id = INHERITED.id, "security: {}; {}", INHERITED.problem, INHERITED.fix);
+        }
+        Some(Stage::Open) | None => {}
     }
     let daemon = Daemon {
         flags: super::effective_flags(flags),
@@ -259,6 +324,7 @@ pub fn log(node: &Node, flags: &impl Flags, role: Role) {
             .access_policy()
             .is_some_and(|policy| policy.token(node.address()).is_some()),
         directory: None,
+        access: None,
     };
     let is_local = daemon.text("ip").parse::<std::net::IpAddr>().is_ok_and(|ip| ip.is_loopback());
     for Finding { id, problem, fix } in daemon.findings(role) {

@@ -1,4 +1,4 @@
-// The jobs and agents that need attention, for the top of the overview.
+// The jobs and agents that need attention, and a cluster that has yet to be closed, for the top of the overview.
 
 import { extra, get, poll } from '../api.js';
 import { h, show } from '../dom.js';
@@ -23,17 +23,17 @@ export function problems(notify, signal) {
   const element = h('div', {});
   /** @type {Map<string, {at: number, jobs: Problem[]}>} */
   const known = new Map();
-  /** @type {{jobs: ?Problem[], agents: ?Problem[]}} */
-  const found = { jobs: null, agents: null };
+  /** @type {{jobs: ?Problem[], agents: ?Problem[], access: Problem[]}} */
+  const found = { jobs: null, agents: null, access: [] };
   let hasServer = true;
   const draw = () => {
-    const rows = [...rowsOf(found.jobs ?? [], 'jobs', '#/jobs'), ...rowsOf(found.agents ?? [], 'agents', '#/agents?show=absent')];
+    const rows = [...rowsOf(found.access, 'access', '#/'), ...rowsOf(found.jobs ?? [], 'jobs', '#/jobs'), ...rowsOf(found.agents ?? [], 'agents', '#/agents?show=absent')];
     show(element, rows.length > 0 && h('section', { class: 'card flush needs-attention' }, h('h2', {}, 'Needs attention'),
       h('table', { 'aria-label': 'Problems' }, h('tbody', {}, rows))),
     !hasServer && h('p', { class: 'dim' }, 'Jobs are not checked, because ', h('a', { href: '#/jobs' }, 'no job server is registered'), '.'));
-    notify(found.jobs?.length === 0 && found.agents?.length === 0);
+    notify(found.jobs?.length === 0 && found.agents?.length === 0 && found.access.length === 0);
   };
-  /** @type {(kind: 'jobs' | 'agents') => (all: Problem[]) => void} */
+  /** @type {(kind: 'jobs' | 'agents' | 'access') => (all: Problem[]) => void} */
   const take = (kind) => (all) => {
     found[kind] = all;
     draw();
@@ -47,6 +47,7 @@ export function problems(notify, signal) {
   };
   poll(3000, readJobs, take('jobs'), keep, signal);
   const refresh = poll(4000, () => ofAgents(signal), take('agents'), keep, signal);
+  poll(10000, () => ofAccess(signal), take('access'), () => {}, signal);
   pulse.each(refresh, signal);
   return element;
 }
@@ -88,6 +89,18 @@ async function brokenJobs(server) {
   if (jobs) return jobs;
   const all = /** @type {BrokenJob['summary'][]} */ (await server.read('jobs'));
   return all.filter((job) => ['failed', 'degraded', 'rolling_back', 'unknown'].includes(job.state)).map((summary) => ({ summary, reason: summary.rollout.error ?? '' }));
+}
+
+/**
+ * Masters are closed last, so this one stands for the cluster.
+ * @type {(signal: AbortSignal) => Promise<Problem[]>}
+ */
+async function ofAccess(signal) {
+  /** @type {{stage: ?string}} */
+  const { stage } = await get('access/status', {}, signal);
+  const reason = ['Anyone who can reach it can run commands, because it was open before the upgrade. Run ',
+    h('code', {}, 'mesos security close'), " on a master's machine, or accept this with ", h('code', {}, '--profile=open'), '.'];
+  return stage === 'inherited' ? [{ name: 'Cluster', href: '#/', state: badge('open', 'warn', undefined), reason }] : [];
 }
 
 /** @type {(signal: AbortSignal) => Promise<Problem[]>} */

@@ -17,7 +17,7 @@ use crate::commands::doctor::{Fact, reason, within};
 use crate::commands::security::check::{daemon_kind, examine_as};
 
 /// The number of requests that [`examine_as`] sends.
-const SECURITY_REQUESTS: u32 = 4;
+const SECURITY_REQUESTS: u32 = 5;
 
 /// The facts about one daemon.
 pub(crate) struct Daemon {

@@ -85,6 +85,17 @@ async fn url_in_flags(master: &Api) -> anyhow::Result<Option<ZooKeeperUrl>> {
     Ok(Some(url.with_credentials(None)))
 }
 
+/// Returns the addresses of the live log replicas in a group.
+pub(crate) async fn replicas_in(
+    group: ZooKeeperUrl,
+    timeout: Duration,
+) -> anyhow::Result<BTreeSet<SocketAddr>> {
+    let node = Node::builder().start().await.context("cannot listen on the loopback address")?;
+    let replicas = read(&node, group, timeout).await;
+    node.shutdown().await;
+    Ok(replicas?.iter().filter_map(replica_address).collect())
+}
+
 /// Reads the members of a group once.
 async fn read(node: &Node, url: ZooKeeperUrl, timeout: Duration) -> anyhow::Result<Arc<[Member]>> {
     let failed = format!("cannot read {url}");

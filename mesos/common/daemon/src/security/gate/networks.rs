@@ -1,12 +1,16 @@
 //! The value of `--trusted_networks`.
 
+use std::fmt;
 use std::net::IpAddr;
+use std::str::FromStr;
 
 use ipnet::IpNet;
+use serde::{Deserialize, Serialize};
 use stout::flags::FlagValue;
 
 /// A list of addresses and subnets.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
 pub struct Networks(Vec<IpNet>);
 
 impl Networks {
@@ -16,10 +20,44 @@ impl Networks {
         self.0.iter().any(|network| network.contains(&ip.to_canonical()))
     }
 
+    /// Returns whether the list has all IPv4 or all IPv6 addresses.
+    #[must_use]
+    pub fn has_everyone(&self) -> bool {
+        IpNet::aggregate(&self.0).iter().any(|network| network.prefix_len() == 0)
+    }
+
     /// Returns whether the list is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+}
+
+impl fmt::Display for Networks {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&Vec::from_iter(self.0.iter().map(ToString::to_string)).join(","))
+    }
+}
+
+impl FromStr for Networks {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        Self::from_text(text)
+    }
+}
+
+impl TryFrom<String> for Networks {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        text.parse()
+    }
+}
+
+impl From<Networks> for String {
+    fn from(networks: Networks) -> Self {
+        networks.to_string()
     }
 }
 
@@ -38,7 +76,7 @@ impl FlagValue for Networks {
     }
 
     fn to_text(&self) -> Option<String> {
-        (!self.is_empty()).then(|| Vec::from_iter(self.0.iter().map(ToString::to_string)).join(","))
+        (!self.is_empty()).then(|| self.to_string())
     }
 }
 

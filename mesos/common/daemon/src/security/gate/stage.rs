@@ -26,13 +26,19 @@ pub enum Stage {
 pub struct Storage {
     /// The value of `--work_dir`.
     pub work_dir: PathBuf,
-    /// The name of an entry there that every release of this daemon creates.
+    /// The name of a directory there that every release of this daemon writes to.
     pub state: &'static str,
 }
 
 impl Storage {
     /// Returns the recorded stage. Without a record, existing state is open and new state is closed, and that is recorded.
-    pub(super) fn settle(&self, role: Role) -> io::Result<Stage> {
+    ///
+    /// A command that creates a daemon's state calls this first, so that the daemon does not take it for inherited.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the record is damaged, or cannot be read or written.
+    pub fn settle(&self, role: Role) -> io::Result<Stage> {
         let directory = super::directory(&self.work_dir, role);
         let path = directory.join(FILE);
         match stout::fs::read_text(&path, FILE_BYTES_MAX) {
@@ -40,13 +46,19 @@ impl Storage {
                 io::Error::other(format!("{} is damaged: write 'closed' or 'open' into it", path.display()))
             }),
             Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
-            Err(_) if self.work_dir.join(self.state).exists() => {
+            Err(_) if self.has_state() => {
                 // An upgrade must not fail on a full disk. Until the record exists, the state implies it.
                 let _ = Stage::Inherited.store(&directory);
                 Ok(Stage::Inherited)
             }
             Err(_) => Stage::Closed.store(&directory).map(|()| Stage::Closed),
         }
+    }
+
+    /// An empty directory, such as the mount point of a new disk, is no state.
+    fn has_state(&self) -> bool {
+        let entries = std::fs::read_dir(self.work_dir.join(self.state));
+        entries.is_ok_and(|entries| entries.flatten().any(|entry| entry.file_name() != "lost+found"))
     }
 }
 
@@ -81,7 +93,9 @@ mod tests {
     fn first_start_decides_and_later_state_changes_nothing() {
         let directory = tempfile::tempdir().unwrap();
         let storage = |state| Storage { work_dir: directory.path().to_owned(), state };
-        std::fs::create_dir(directory.path().join("meta")).unwrap();
+        std::fs::create_dir_all(directory.path().join("meta/slaves")).unwrap();
+        std::fs::create_dir_all(directory.path().join("jobs_log/lost+found")).unwrap();
+        assert_eq!(storage("jobs_log").settle(Role::Framework).unwrap(), Stage::Closed);
         assert_eq!(storage("meta").settle(Role::Agent).unwrap(), Stage::Inherited);
         assert_eq!(storage("log").settle(Role::Master).unwrap(), Stage::Closed);
 
