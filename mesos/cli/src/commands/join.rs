@@ -1,5 +1,6 @@
 //! `mesos login`, and its form that joins a cluster with a token.
 
+pub(super) mod job_servers;
 mod propagation;
 pub(super) mod renewal;
 mod ui;

@@ -58,8 +58,9 @@ fn workstation_uses_every_daemon_right_after_its_login() {
     let _agent =
         lan.on(0, || start(&scratch, "agent", &["agent", &format!("--ip={}", Lan::ip(0)), &token, &runtime]));
     until("the agent", || (get(&master, "/state").json()["activated_slaves"] == 1.0).then_some(()));
+    let server = master.replace(":5050", ":6000");
     until("the job server", || {
-        (get(&master, "/job-servers").json()["job_servers"][0]["connected"] == true).then_some(())
+        (run(&scratch, &["job", "list", "--server", &server]).code == Some(0)).then_some(())
     });
     let (token, job) = (succeed(&scratch, &["security", "token", "operator"]), home.file("web.toml", JOB));
 
@@ -67,11 +68,7 @@ fn workstation_uses_every_daemon_right_after_its_login() {
         let master_flag = format!("--master={master}");
         fail(&home, &["run", &master_flag, "true"], "mesos security token");
         fail(&home, &["execute", &master_flag, "--name=t", "--command=true"], "mesos security token");
-        fail(
-            &home,
-            &["job", "apply", &job, "--server", &master.replace(":5050", ":6000")],
-            "mesos security token",
-        );
+        fail(&home, &["job", "apply", &job, "--server", &server], "mesos security token");
 
         succeed(&home, &["login", &token]);
         assert_eq!(succeed(&home, &["run", "id -u"]), "0");
@@ -149,7 +146,7 @@ fn web_ui_is_served_only_to_its_user_and_to_its_own_pages() {
         let headers = [("Content-Type", "application/json"), ("Origin", origin)];
         request(ui, "POST", "/api/v1", &headers, br#"{"type": "GET_HEALTH"}"#).status
     };
-    assert_eq!(call(&url), 200);
+    assert_eq!(call("http://localhost"), 200);
     assert_eq!(call("http://site.example"), 403);
     let mut rebound = Connection::open(ui);
     rebound.send(b"GET /state HTTP/1.1\r\nHost: site.example\r\n\r\n");
@@ -212,7 +209,7 @@ fn login_and_authority_outlive_the_first_master() {
     let (scratch, home) = (Scratch::new(), Scratch::new());
     let ports = [free_port(), free_port(), free_port()];
     let addresses = [0, 1, 2].map(|number| format!("127.0.0.{}:{}", number + 1, ports[number]));
-    let zk = format!("--zk={}", zookeeper.url("login-outlives"));
+    let zk = format!("--zk={}", zookeeper.url("/login-outlives"));
     let master = |number: usize, join: &[&str]| {
         let (ip, port) = (format!("--ip=127.0.0.{}", number + 1), format!("--port={}", ports[number]));
         let flags = ["master", &ip, &port, &zk, "--quorum=2", "--zk_session_timeout=6secs"];

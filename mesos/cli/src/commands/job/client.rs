@@ -10,18 +10,15 @@ use libprocess::http::{HeaderMap, Method, StatusCode};
 use mesos_job_api::ErrorCode;
 use mesos_job_server::DEFAULT_PORT;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
-use crate::address::Address;
 use crate::api::{Api, NotFound, RequestError, retry_without_leader};
 use crate::args::Master;
 use crate::args::job::{Addresses, Server};
+use crate::commands::join::job_servers;
 use crate::release::{self, UnsupportedRelease};
 
 const ROLE: &str = "job server";
-/// The framework name of a job server without `--framework_name`.
-const DEFAULT_NAME: &str = "jobs";
 /// How long to wait for a server when there is another candidate.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Short, because the request that follows reports a server that does not respond.
@@ -51,12 +48,12 @@ impl Client {
         Self::at(&server.addresses, &server.master).await
     }
 
-    /// Returns a client for the given servers or, if there are none, for the one that the master names or has on its host.
+    /// Returns a client for the given servers or, if there are none, for those of the login or the one on the master's host.
     pub(crate) async fn at(Addresses { server }: &Addresses, master: &Master) -> Result<Self> {
         let api = |address| Api::new(ROLE, "", address, master.timeout).with_credentials(&master.login);
         let mut servers: Vec<_> = server.iter().cloned().map(api).collect();
         if servers.is_empty() {
-            servers.extend(registered_server(master).await.map(api));
+            servers.extend(job_servers::of_login(master).await.into_iter().map(api));
         }
         if servers.is_empty() {
             let address = master.master.address(master.timeout).await?;
@@ -69,7 +66,7 @@ impl Client {
 
     /// Returns whether a job server is configured, or one responds at a default address, leading or not.
     pub(crate) async fn has_server(Addresses { server }: &Addresses, master: &Master) -> Result<bool> {
-        if !server.is_empty() || registered_server(master).await.is_some() {
+        if !server.is_empty() || !job_servers::of_login(master).await.is_empty() {
             return Ok(true);
         }
         let address = master.master.address(master.timeout).await?;
@@ -139,24 +136,6 @@ impl Client {
         }
         Err(failure)
     }
-}
-
-/// After `mesos login`, returns the job server that the master vouches for: its only one, or that with the default name.
-async fn registered_server(master: &Master) -> Option<Address> {
-    if !crate::transport::has_login() {
-        return None;
-    }
-    let ask = async {
-        let api = Api::master(master).await?;
-        let (leader, response) =
-            api.send_to_leader(Method::GET, "/master/job-servers", &HeaderMap::new(), &[]).await?;
-        anyhow::Ok(serde_json::from_slice::<Value>(&leader.read(response).await?)?)
-    };
-    let response = timeout(SEARCH_TIMEOUT, ask).await.ok()?.ok()?;
-    let listed = response["job_servers"].as_array()?.iter();
-    let usable: Vec<_> = listed.filter(|it| it["verified"] == true && it["connected"] == true).collect();
-    let chosen = usable.iter().find(|it| usable.len() == 1 || it["name"] == DEFAULT_NAME)?;
-    url::Url::parse(chosen["url"].as_str()?).ok()?.origin().ascii_serialization().parse().ok()
 }
 
 /// Keeps trying, because `mesos local &` may still be starting.

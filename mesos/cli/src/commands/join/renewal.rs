@@ -14,6 +14,7 @@ use crate::output::{note, plain};
 const ATTEMPT: &str = "renewal-attempt";
 const INTERVAL: Duration = Duration::from_hours(24);
 const RETRY_INTERVAL: Duration = Duration::from_hours(1);
+const EARLY_RETRY_INTERVAL: Duration = Duration::from_secs(5);
 const TIMEOUT: Duration = Duration::from_secs(3);
 const WARNING_PERIOD_SECONDS: i64 = 30 * 24 * 3600;
 
@@ -31,6 +32,15 @@ pub(crate) async fn renew_if_due() {
         note(&format!(
             "warning: your certificate expires soon or has expired, and cannot be renewed: {error:#}"
         ));
+    }
+}
+
+/// Renews a login whose daemons do not respond, unless that was just tried.
+pub(super) async fn renew_early(directory: &Path) {
+    let attempt = directory.join(ATTEMPT);
+    if !is_newer_than(&attempt, EARLY_RETRY_INTERVAL) {
+        // The command reports the daemon that it cannot reach.
+        let _ = renew(&Applicant::principal(directory, Kind::Operator), &attempt).await;
     }
 }
 

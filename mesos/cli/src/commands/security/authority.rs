@@ -43,7 +43,7 @@ pub(super) async fn replace(step: ReplaceCa) -> Result<()> {
             let ca = ca.load()?;
             publish::change(&change, |authority| Ok(authority.start_replacement(ca)?)).await?;
             note(
-                "give each operator and framework its new ca.pem, then run 'mesos security replace-ca switch'",
+                "give each operator and framework its new ca.pem, or let it run 'mesos login --renew'; then run 'mesos security replace-ca switch'",
             );
         }
         ReplaceCa::Switch { issuer, step } => {
@@ -58,7 +58,9 @@ pub(super) async fn replace(step: ReplaceCa) -> Result<()> {
             publish::save(&authority, Some(&step.master.master)).await?;
             let who =
                 if authority.delegated_validity().is_some() { "operator and framework" } else { "member" };
-            note(&format!("give each {who} its new directory, then run 'mesos security replace-ca finish'"));
+            note(&format!(
+                "give each {who} its new directory, or let it run 'mesos login --renew'; then run 'mesos security replace-ca finish'"
+            ));
         }
         ReplaceCa::Finish { directory, step } => {
             let mut authority = publish::open(&directory.dir)?;
@@ -88,10 +90,18 @@ async fn await_daemons(
     let deadline = Instant::now() + step.master.timeout;
     loop {
         let reports = check::statuses(&step.master, &step.job_servers).await?;
-        let daemons = authority.members().iter().filter(|it| it.is_daemon());
+        // Job servers that have joined are members of their own, and report their principal's name.
+        let daemons = authority
+            .members()
+            .iter()
+            .filter(|it| it.is_daemon() && !(it.has_joined() && it.serves_operators));
         let waiting = daemons.filter(|member| {
-            let mut own =
-                reports.iter().filter(|(role, it)| *role == member.role && it.name == member.name).peekable();
+            let mut own = reports
+                .iter()
+                .filter(|(role, it)| {
+                    *role == member.role && it.name == member.serves().unwrap_or(&member.name)
+                })
+                .peekable();
             own.peek().is_none() || !own.all(|(_, status)| is_ready(status))
         });
         let names: Vec<String> = waiting.map(|member| format!("{}/{}", member.role, member.name)).collect();

@@ -60,7 +60,7 @@ pub(super) async fn catch_up(args: &CatchUp) -> Result<()> {
     );
     list(
         "these keep their files, but their subdirectories here have no key until you rotate them",
-        names(&|member| authority.certificate_status(member).is_err()),
+        names(&|member| !member.has_joined() && authority.certificate_status(member).is_err()),
     );
     Ok(())
 }
