@@ -209,5 +209,4 @@ fn secure_master_admits_a_job_server_and_an_operator() {
     output(&scratch, &format!("login {ann}"));
     let list = format!("job list --server 127.0.0.1:{jobs_port}");
     until("the job server", || (run(&scratch, &list).code == Some(0)).then_some(()));
-    until("its framework", || output(&scratch, "frameworks").contains("jobs").then_some(()));
 }

@@ -43,6 +43,9 @@ pub struct Joined {
     pub name: String,
     /// `HOST:PORT` of the masters, starting with the one that has admitted it.
     pub masters: Vec<String>,
+    /// `HOST:PORT` of the job servers that had joined by then, of the default principal or else of the first.
+    #[serde(default)]
+    pub job_servers: Vec<String>,
     /// How it finds the leading master.
     pub cluster: Cluster,
     /// The default user of an operator's tasks.
@@ -295,6 +298,7 @@ impl Applicant {
         let joined = Joined {
             name: admission.name.clone(),
             masters: admission.masters.clone(),
+            job_servers: admission.job_servers.clone(),
             cluster: admission.cluster.clone(),
             user: admission.user.clone().or(user),
             role: admission.role.clone().or(role),

@@ -104,6 +104,7 @@ pub struct Admission {
     pub(crate) masters_key: Option<String>,
     pub(crate) zookeeper_login: Option<String>,
     pub(crate) masters: Vec<String>,
+    pub(crate) job_servers: Vec<String>,
     pub(crate) cluster: Cluster,
     pub(crate) user: Option<String>,
     pub(crate) role: Option<String>,

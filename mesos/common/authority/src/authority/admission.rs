@@ -10,7 +10,7 @@ use std::net::IpAddr;
 use mesos_auth::{Bundle, Role, crypto};
 use openssl::pkey::{PKey, Public};
 
-use super::invitations::Stored;
+use super::invitations::{JOB_SERVERS, Stored};
 use super::member::Enrolment;
 use super::{Authority, Invitation, Member, acls};
 use crate::application::Claims;
@@ -220,6 +220,7 @@ impl Authority {
                 .transpose()?,
             zookeeper_login: self.zookeeper_login(member)?,
             masters: std::iter::once(holder.address).chain(others).collect(),
+            job_servers: self.job_server_addresses(),
             cluster: match is_master {
                 true => holder.cluster,
                 false => Cluster { master: holder.cluster.master, ..Cluster::default() },
@@ -227,6 +228,13 @@ impl Authority {
             user,
             role,
         })
+    }
+
+    fn job_server_addresses(&self) -> Vec<String> {
+        let principals = || self.members().iter().filter_map(Member::serves);
+        let principal = principals().find(|name| *name == JOB_SERVERS).or(principals().next());
+        let servers = self.members().iter().filter(|it| principal.is_some() && it.serves() == principal);
+        servers.filter_map(Member::address).collect()
     }
 
     /// The job servers of a principal share a login, which stays the same whichever of them come and go.

@@ -1,6 +1,6 @@
 //! A node or principal of a cluster, and its client configuration.
 
-use std::net::{IpAddr, ToSocketAddrs};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::path::Path;
 
 use mesos_auth::CredentialEntry as Entry;
@@ -121,6 +121,12 @@ impl Member {
     #[must_use]
     pub fn port(&self) -> Option<u16> {
         self.joined.as_ref()?.port
+    }
+
+    /// Returns `IP:PORT` of a daemon that has joined.
+    #[must_use]
+    pub fn address(&self) -> Option<String> {
+        Some(SocketAddr::new(self.hosts.last()?.parse().ok()?, self.port()?).to_string())
     }
 
     /// Returns the name in its certificate.

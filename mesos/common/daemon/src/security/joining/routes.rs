@@ -23,7 +23,7 @@ pub(in crate::security) const JOIN_ROUTE: &str = "join";
 pub(in crate::security) const STANDBY_ROUTE: &str = "standby";
 
 const APPLICATION_BYTES_MAX: usize = 8 << 10;
-const STANDBY_BYTES_MAX: usize = 64 << 20;
+const STANDBY_BYTES_MAX: usize = 32 << 20;
 
 struct Office {
     node: Node,

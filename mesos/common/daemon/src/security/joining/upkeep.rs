@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use libprocess::Node;
 use mesos_auth::Role;
-use mesos_authority::{Applicant, JoinError, Joined};
+use mesos_authority::{Applicant, JoinError, Joined, Kind};
 use mesos_os::LocalPeer;
 use tracing::{debug, info};
 
@@ -67,9 +67,10 @@ async fn attend(
     let is_expired = status.as_ref().is_some_and(|status| status.certificate.seconds_left() <= 0);
     let is_master = applicant.kind.role() == Role::Master;
     match joined {
-        // The other masters send their copies of the authority to that port.
+        // Others learn the port of a master or a job server from the authority.
         Some(joined)
-            if joined.token.is_some() && (is_expired || is_master && joined.port != applicant.port) =>
+            if joined.token.is_some()
+                && (is_expired || applicant.kind != Kind::Agent && joined.port != applicant.port) =>
         {
             Applicant { hosts: joined.hosts, ..applicant.clone() }.refresh().await.map(drop)
         }
