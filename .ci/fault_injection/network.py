@@ -5,6 +5,8 @@ import subprocess
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
+SUBNET = "10.99.0.0/24"
+
 
 def ip(*arguments: str) -> None:
     subprocess.run(["ip", *arguments], check=True)

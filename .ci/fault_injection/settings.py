@@ -1,6 +1,7 @@
 """The daemons' command lines and configuration files. Names and URLs are those of the manual."""
 
 from .host import Host
+from .network import SUBNET
 from .unit import Service
 
 ZOOKEEPERS = "zk1:2181,zk2:2181,zk3:2181"
@@ -74,6 +75,7 @@ def configure_single_master(host: Host, address: str) -> None:
         MASTER,
         ip=address,
         hostname=host.name,
+        trusted_networks=SUBNET,
         agent_ping_timeout=f"{PING_TIMEOUT}secs",
         max_agent_ping_timeouts=str(MAX_PING_TIMEOUTS),
     )
@@ -93,6 +95,7 @@ def configure_agent(host: Host, address: str, master: str) -> None:
         ip=address,
         hostname=host.name,
         master=master,
+        trusted_networks=SUBNET,
         launcher="posix",
         isolation="posix/cpu,posix/mem",
         resources="cpus:4;mem:4096;disk:64;ports:[31000-31099]",
@@ -108,6 +111,7 @@ def configure_job_server(host: Host, address: str, master: str) -> None:
         ip=address,
         hostname=host.name,
         master=master,
+        trusted_networks=SUBNET,
         work_dir="/var/lib/mesos-jobs",
         default_user="nobody",
         zk=f"zk://{ZOOKEEPERS}/jobs",

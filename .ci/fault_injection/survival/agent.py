@@ -17,9 +17,11 @@ from .kinds import EXTERNAL_VOLUME, HOST_PATH, IMAGE
 
 PROGRAMS = Path(__file__).with_name("programs")
 DOCKER = Service(name="docker", script="exec dockerd --config-file /etc/dockerd.json", notifies=True)
-ISOLATORS = (
-    "cgroups/cpu,cgroups/mem,cgroups/pids,cgroups/devices,filesystem/linux,namespaces/pid,docker/runtime,"
-    "volume/secret,volume/csi,gpu/nvidia,allocations"
+ISOLATORS = "cgroups/devices,gpu/nvidia,allocations"
+# The last release has no default isolation.
+FORMER_ISOLATORS = (
+    "cgroups/cpu,cgroups/mem,cgroups/pids,filesystem/linux,namespaces/pid,docker/runtime,"
+    "volume/secret,volume/csi"
 )
 SECURE_ISOLATORS = "namespaces/ipc,linux/capabilities,linux/nnp,linux/seccomp"
 MODULE_COMMAND = "exec /run/faults/python/bin/python -B /var/lib/module/isolator.py"
@@ -44,7 +46,8 @@ def remove_cgroups() -> bool:
     return not cgroups()
 
 
-def flags(is_secure: bool) -> dict[str, str]:
+def flags(is_secure: bool, is_last_release: bool) -> dict[str, str]:
+    isolation = f"{FORMER_ISOLATORS if is_last_release else 'default'},{ISOLATORS}"
     profiles = {"key": "uri", "value": "/etc/profiles.json"}
     modules = [
         {"name": "org_apache_mesos_UriDiskProfileAdaptor", "parameters": [profiles]},
@@ -52,7 +55,7 @@ def flags(is_secure: bool) -> dict[str, str]:
     ]
     return {
         "containerizers": "docker,mesos",
-        "isolation": f"{ISOLATORS},{SECURE_ISOLATORS}" if is_secure else ISOLATORS,
+        "isolation": f"{isolation},{SECURE_ISOLATORS}" if is_secure else isolation,
         "cgroups_root": cgroups_root(),
         "resources": "cpus:16;mem:4096;disk:1024;ports:[31000-31099]",
         "reconfiguration_policy": "additive",

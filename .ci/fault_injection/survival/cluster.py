@@ -26,9 +26,15 @@ PORTS = {settings.MASTER: 5050, settings.AGENT: 5051, settings.JOB_SERVER: 5052}
 
 
 class Cluster:
-    def __init__(self, layout: Layout, is_secure: bool) -> None:
+    def __init__(self, layout: Layout, is_secure: bool, is_last_release: bool) -> None:
         self.layout = layout
         self.is_secure = is_secure
+        self.is_last_release = is_last_release
+        # Whether the daemons have an authority that they, and not the workstation, have created.
+        self.is_closed = not is_secure and not is_last_release
+        # The flags with which the daemons of a new cluster join it, and admit the workstation.
+        self._access: dict[Unit, dict[str, str]] = {}
+        self._agent_changes: dict[str, str] = {}
         self.network = Network()
         self.workstation = self._host("workstation")
         self.zookeeper = Unit(self._host("zk1"), settings.ZOOKEEPER, layout)
@@ -69,6 +75,50 @@ class Cluster:
         if self.is_secure:
             self.run(security.init_script(self.network.addresses))
             self.distribute_security_directories()
+        self._prepare_agent()
+        if self.is_closed:
+            self._found_authority()
+        self.configure()
+        for unit in self.daemons:
+            if not (self.is_closed and unit is self.masters[0]):
+                unit.launch()
+        self.settle()
+
+    def _found_authority(self) -> None:
+        """Starts the first master, and gives each other daemon a token."""
+        first = self.masters[0]
+        self._access = {unit: {"trusted_networks": self.workstation_address} for unit in self.daemons}
+        self.configure()
+        first.launch()
+        own = f"--master {first.name}:5050"
+        kinds = {settings.MASTER: "master", settings.AGENT: "agent", settings.JOB_SERVER: "job-server"}
+        wait_until(
+            "the first master has an authority",
+            60,
+            lambda: self.attempt(f"mesos security tokens {own}", first.host).status == 0,
+        )
+        for unit in self.daemons:
+            if unit is not first:
+                token = self.run(f"mesos security token {kinds[unit.service]} {own}", first.host)
+                self._access[unit]["join"] = token.strip()
+
+    @property
+    def workstation_address(self) -> str:
+        return self.network.addresses[self.workstation.name]
+
+    def close(self, options: str) -> Result:
+        """Runs `mesos security close` on the master that holds the authority, or is to hold it."""
+        first = self.masters[0]
+        return self.attempt(f"mesos security close --master {first.name}:5050 {options}", first.host)
+
+    def change_release(self, mesos: Path, is_last_release: bool) -> None:
+        self.install(mesos)
+        self.is_last_release = is_last_release
+        if is_last_release:
+            self._access = {}
+        self.configure()
+
+    def configure(self) -> None:
         for unit in self.masters:
             self._configure(
                 unit,
@@ -87,10 +137,7 @@ class Cluster:
                 work_dir="/var/lib/mesos-jobs",
                 default_user="nobody",
             )
-        self._prepare_agent()
-        for unit in self.daemons:
-            unit.launch()
-        self.settle()
+        self.configure_agent()
 
     def _install_programs(self, mesos: Path, python: Path) -> None:
         self.install(mesos)
@@ -110,16 +157,18 @@ class Cluster:
             mv /var/lib/isolator.py /var/lib/module
         """
         self.run(script, self.agent.host)
-        self.configure_agent()
 
     def _configure(self, unit: Unit, **flags: str) -> None:
         if self.is_secure:
             flags["profile"] = "secure"
+        flags |= self._access.get(unit, {})
         address = self.network.addresses[unit.name]
         settings.write_flags(unit.host, unit.service, ip=address, hostname=unit.name, **flags)
 
     def configure_agent(self, **changes: str) -> None:
-        self._configure(self.agent, master=MASTERS_URL, **(agent.flags(self.is_secure) | changes))
+        self._agent_changes |= changes
+        flags = agent.flags(self.is_secure, self.is_last_release) | self._agent_changes
+        self._configure(self.agent, master=MASTERS_URL, **flags)
 
     def distribute_security_directories(self) -> None:
         for unit in self.daemons:

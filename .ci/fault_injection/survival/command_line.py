@@ -69,22 +69,23 @@ def build_last_release() -> Path:
 
 
 def make_plans(options: argparse.Namespace, python: Path) -> list[runner.Plan]:
-    chosen: list[Event] = options.only or events.ALL
-    old = options.old
-    if old is None and events.roll_back in chosen:
-        old = build_last_release()
+    chosen: list[Event] = list(options.only or events.ALL)
+    if events.close in chosen and events.upgrade not in chosen:
+        chosen.insert(chosen.index(events.close), events.upgrade)
+    changes = [event for event in chosen if event in (events.roll_back, events.upgrade)]
+    old = options.old or (build_last_release() if changes else None)
     programs = Programs(options.mesos, old)
+    first = old if old and changes[:1] == [events.upgrade] else options.mesos
     plans = []
     for profile in [options.profile] if options.profile else ["default", "secure"]:
         is_secure = profile == "secure"
-        applicable = [event for event in chosen if is_secure or event not in events.SECURE_ONLY]
-        plans.append(
-            runner.Plan(f"{profile} profile", is_secure, options.mesos, programs, python, applicable)
-        )
-        if options.only is None:
+        excluded = events.DEFAULT_ONLY if is_secure else events.SECURE_ONLY
+        applicable = [event for event in chosen if event not in excluded]
+        plans.append(runner.Plan(f"{profile} profile", is_secure, first, programs, python, applicable))
+        if options.only is None and old is not None:
             title = f"{profile} profile, tasks of the last release"
-            after_upgrade: list[Event] = [events.upgrade, events.kill_agent, events.roll_back, events.upgrade]
-            plans.append(runner.Plan(title, is_secure, old, programs, python, after_upgrade))
+            applicable = [event for event in events.FROM_LAST_RELEASE if event not in excluded]
+            plans.append(runner.Plan(title, is_secure, old, programs, python, applicable))
     return plans
 
 

@@ -13,7 +13,7 @@ from ..manual import Machines, Procedure
 from ..unit import Unit
 from ..waiting import ScenarioFailed, wait_until
 from . import agent
-from .cluster import Cluster
+from .cluster import PORTS, Cluster
 
 # Longer than a ZooKeeper session, and shorter than the master's 75 seconds for an agent.
 PARTITION_SECONDS = 20
@@ -182,7 +182,7 @@ def expect(description: str, found: set[str], expected: set[str]) -> None:
 
 
 def upgrade(cluster: Cluster, programs: Programs) -> None:
-    cluster.install(programs.tested)
+    cluster.change_release(programs.tested, is_last_release=False)
     # The job `edition-2` has a volume with a relative path, which gets a warning under that edition.
     expect("the findings before an upgrade", diagnose(cluster), {"upgrade-job-warning"})
     restart_masters(cluster, programs)
@@ -196,10 +196,32 @@ def upgrade(cluster: Cluster, programs: Programs) -> None:
         cluster.run("mesos security sync")
 
 
+def close_with(cluster: Cluster, options: str) -> None:
+    result = cluster.close(options)
+    if result.status != 0:
+        raise ScenarioFailed(f"mesos security close {options}: {result.stderr.strip()[-600:]}")
+
+
+def close(cluster: Cluster, _: Programs) -> None:
+    """Closes an upgraded cluster. The workstation and its framework have no credential."""
+    if cluster.close("--dry-run --trusted-networks ''").status == 0:
+        raise ScenarioFailed("closing was about to cut off the framework")
+    close_with(cluster, f"--trusted-networks {cluster.workstation_address}")
+    cluster.is_closed = True
+    for unit in cluster.daemons:
+        request = f"curl -s -o /dev/null -w '%{{http_code}}' http://{unit.name}:{PORTS[unit.service]}/version"
+        expect(f"the response of {unit.name}", {cluster.run(request, cluster.zookeeper.host)}, {"403"})
+
+
 def roll_back(cluster: Cluster, programs: Programs) -> None:
     assert programs.last_release is not None
-    expect("the findings before a rollback", diagnose(cluster, f"--rollback {LAST_RELEASE}"), set())
-    cluster.install(programs.last_release)
+    option = f"--rollback {LAST_RELEASE}"
+    if cluster.is_closed:
+        expect("the findings about a closed cluster", diagnose(cluster, option), {"rollback-closed"})
+        close_with(cluster, "--undo")
+        cluster.is_closed = False
+    expect("the findings before a rollback", diagnose(cluster, option), set())
+    cluster.change_release(programs.last_release, is_last_release=True)
     restart_job_servers(cluster, programs)
     restart_agent(cluster, programs)
     restart_masters(cluster, programs)
@@ -228,7 +250,9 @@ OTHERS: list[Event] = [
     restore,
 ]
 SECURE_ONLY: list[Event] = [renew_certificates]
-ALL = [*RESTARTS, *OTHERS, roll_back, upgrade]
+DEFAULT_ONLY: list[Event] = [close]
+ALL = [*RESTARTS, *OTHERS, roll_back, upgrade, close]
+FROM_LAST_RELEASE: list[Event] = [upgrade, kill_agent, close, kill_agent, roll_back, upgrade]
 
 
 def name_of(event: Event) -> str:

@@ -10,6 +10,9 @@ SHARED = re.compile(
     r"csi-plugin|mesos-internal-csi|CNI-HOSTPORT-DNAT( - .*)?$|docker/netns/default$|-docker$"
 )
 
+# They follow the agent's defaults, which can differ between releases.
+STANDBY_SETTINGS = re.compile(r"(?<=--dns-standby) .*")
+
 LISTINGS = """
     findmnt -rn -o TARGET | grep -E 'slaves|provisioner|containers|mounts/|staging/|netns' || true
     ip -oneline link show type veth | grep -v eth0@ || true
@@ -27,4 +30,4 @@ def holdings(cluster: Cluster) -> set[str]:
     found |= {f"process {' '.join(words)}" for words in cluster.agent.host.processes().values()}
     used = (cluster.agent_entry() or {}).get("used_resources", {})
     found |= {f"the master counts {value} {name} as used" for name, value in used.items() if value}
-    return {item for item in found if not SHARED.search(item)}
+    return {STANDBY_SETTINGS.sub("", item) for item in found if not SHARED.search(item)}

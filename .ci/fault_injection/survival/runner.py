@@ -86,7 +86,7 @@ def run(plan: Plan) -> Table:
     with ExitStack() as cleanup:
         cleanup.callback(layout.release)
         layout.create(Path("/bin/false"))
-        cluster = Cluster(layout, plan.is_secure)
+        cluster = Cluster(layout, plan.is_secure, plan.first_program != plan.programs.tested)
         cleanup.callback(cluster.destroy)
         try:
             fill(table, plan, cluster)
