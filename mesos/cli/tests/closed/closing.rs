@@ -125,12 +125,13 @@ fn cluster_is_closed_under_a_task_that_does_not_checkpoint() {
         let closed = close(&options);
         assert!(closed.code == Some(0) && closed.stdout.contains("job servers: 1, agents: 1"), "{closed:?}");
     }
-    for address in [&master, &agent, &jobs] {
-        assert_eq!(stage(address), "closed");
+    // An agent does not trust an address that a container of another test has in its own network.
+    for (machine, address) in [(lan.hub(), &master), (AGENT, &agent), (lan.hub(), &jobs)] {
+        assert_eq!(lan.on(machine, || stage(address)), "closed");
         assert_eq!(lan.on(STRANGER, || get(address, "/metrics/snapshot").status), 403);
     }
-    assert_eq!(post_json(&agent, "/access/enrol", &Value::Null).status, 409);
-    assert_eq!(post_json(&agent, "/access/reopen", &Value::Null).status, 403);
+    assert_eq!(post_json(&jobs, "/access/enrol", &Value::Null).status, 409);
+    assert_eq!(post_json(&jobs, "/access/reopen", &Value::Null).status, 403);
     until("the job server", has_both_frameworks);
     assert!(fs::exists(format!("/proc/{pid}")).unwrap());
     assert_eq!(metric(&master, "master/slave_reregistrations"), Some(0.0));
