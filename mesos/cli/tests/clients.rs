@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::harness::{Cluster, descriptors, interpreter, transcript};
 
 /// Returns the transcript expected from every v1 client running `python/scenario.py`.
-fn v1_expected() -> Value {
+pub(crate) fn v1_expected() -> Value {
     let executor = "SOURCE_EXECUTOR";
     json!({
         "short_tasks": {
@@ -83,7 +83,7 @@ fn v0_expected() -> Value {
 
 /// Compares step by step, so that a failure names the step.
 #[track_caller]
-fn compare(seen: &Value, expected: &Value) {
+pub(crate) fn compare(seen: &Value, expected: &Value) {
     for (step, expected) in expected.as_object().expect("steps") {
         assert_eq!(seen[step], *expected, "{step}");
     }

@@ -1,4 +1,4 @@
-//! Machines on which daemons start without address flags.
+//! Machines on which open daemons start without address flags.
 
 use std::net::TcpStream;
 
@@ -28,6 +28,7 @@ impl Network {
     fn start(&self, machine: usize, name: &str, arguments: &[&str]) -> Daemon {
         let mut arguments: Vec<_> = arguments.iter().map(|&argument| argument.to_owned()).collect();
         arguments.push(format!("--work_dir={}", self.scratch.join(name)));
+        arguments.push("--profile=open".to_owned());
         self.lan.on(machine, || Daemon::start(&self.scratch, name, &arguments))
     }
 

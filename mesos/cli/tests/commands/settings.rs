@@ -105,6 +105,13 @@ fn package_wrapper_merges_the_old_and_new_agent_directories() {
 }
 
 #[test]
+fn package_wrapper_leaves_the_master_to_a_token_and_keeps_that_off_the_command_line() {
+    let output = run_wrapper(&[("mesos-agent/join", b"secret")]).stdout;
+    assert!(output.starts_with("  agent --join=file:///") && !output.contains("secret"), "{output}");
+    assert_eq!(run_wrapper(&[("default/mesos", b"MESOS_JOIN=file:///token")]).stdout, "  agent\n");
+}
+
+#[test]
 fn package_wrapper_rejects_utf16() {
     for name in ["default/mesos", "mesos/zk", "mesos-agent/hostname", "mesos-agent/attributes/rack"] {
         let output = run_wrapper(&[(name, b"\xff\xfea\0")]);

@@ -87,7 +87,7 @@ fn connection_churn_does_not_affect_the_master() {
         if round % 2 == 0 {
             use std::io::Write;
             // Disconnect before the response is written.
-            let _ = stream.write_all(b"GET /state HTTP/1.1\r\nHost: t\r\n\r\n");
+            let _ = stream.write_all(b"GET /state HTTP/1.1\r\nHost: localhost\r\n\r\n");
         }
     }
     assert_eq!(get(cluster.master(), "/health").status, 200);

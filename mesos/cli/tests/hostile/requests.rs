@@ -249,7 +249,7 @@ fn body_over_the_limit_is_413() {
         let mut connection = Connection::open(&address);
         // Send only the head: the declared length is enough for a rejection.
         let head = format!(
-            "POST {path} HTTP/1.1\r\nHost: t\r\nContent-Type: {JSON}\r\nContent-Length: 10000000000\r\n\r\n"
+            "POST {path} HTTP/1.1\r\nHost: localhost\r\nContent-Type: {JSON}\r\nContent-Length: 10000000000\r\n\r\n"
         );
         connection.send(head.as_bytes());
         assert_eq!(connection.response().map(|response| response.status), Some(413), "{path}");
@@ -257,7 +257,7 @@ fn body_over_the_limit_is_413() {
     // A chunked body declares no length.
     let mut connection = Connection::open(cluster.master());
     let head = format!(
-        "POST /api/v1 HTTP/1.1\r\nHost: t\r\nContent-Type: {JSON}\r\nTransfer-Encoding: chunked\r\n\r\n"
+        "POST /api/v1 HTTP/1.1\r\nHost: localhost\r\nContent-Type: {JSON}\r\nTransfer-Encoding: chunked\r\n\r\n"
     );
     connection.send(head.as_bytes());
     let chunk = [b"1000000\r\n".to_vec(), vec![b' '; 16 << 20], b"\r\n".to_vec()].concat();
@@ -275,9 +275,9 @@ fn head_over_the_limit_is_rejected() {
     let long = "x".repeat(1 << 20);
     let many: String = (0..10_000).map(|number| format!("X-{number}: y\r\n")).collect();
     for head in [
-        format!("GET /{long} HTTP/1.1\r\nHost: t\r\n\r\n"),
-        format!("GET /state HTTP/1.1\r\nHost: t\r\nX: {long}\r\n\r\n"),
-        format!("GET /state HTTP/1.1\r\nHost: t\r\n{many}\r\n"),
+        format!("GET /{long} HTTP/1.1\r\nHost: localhost\r\n\r\n"),
+        format!("GET /state HTTP/1.1\r\nHost: localhost\r\nX: {long}\r\n\r\n"),
+        format!("GET /state HTTP/1.1\r\nHost: localhost\r\n{many}\r\n"),
     ] {
         let mut connection = Connection::open(cluster.master());
         connection.send(head.as_bytes());

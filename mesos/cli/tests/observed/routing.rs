@@ -113,7 +113,7 @@ fn http_1_0_supports_keep_alive() {
 fn request_body_can_be_chunked() {
     let cluster = shared();
     let mut connection = Connection::open(cluster.master());
-    connection.send(b"POST /api/v1 HTTP/1.1\r\nHost: test\r\nContent-Type: application/json\r\n");
+    connection.send(b"POST /api/v1 HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n");
     connection.send(b"Transfer-Encoding: chunked\r\n\r\n");
     connection.send(b"8\r\n{\"type\":\r\n");
     connection.send(b"d;extension=1\r\n\"GET_HEALTH\"}\r\n");

@@ -52,7 +52,7 @@ fn session_is_a_stream_of_records_in_both_directions() {
 
     let mut input = Connection::open(agent);
     input.send(
-        b"POST /api/v1 HTTP/1.1\r\nHost: test\r\nTransfer-Encoding: chunked\r\n\
+        b"POST /api/v1 HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\
           Content-Type: application/recordio\r\nMessage-Content-Type: application/json\r\n\r\n",
     );
     let send = |input: &mut Connection, attach: Value| {

@@ -9,6 +9,8 @@ use crate::harness::{Daemon, Scratch, get, until};
 /// A session timeout long enough for a busy machine.
 const SESSION: &str = "--zk_session_timeout=6secs";
 
+const OPEN: &str = "--profile=open";
+
 const PORT: u16 = 5050;
 
 /// A network with one machine per daemon. ZooKeeper runs on the test's own machine.
@@ -49,7 +51,8 @@ impl Testbed {
             std::fs::read_to_string(&log).unwrap_or_default().matches("joined the leader election").count()
         };
         let before = candidacies();
-        let master = self.start(machine, &["master", &zk, &work, SESSION, "--no-hostname_lookup"], flags);
+        let master =
+            self.start(machine, &["master", &zk, &work, OPEN, SESSION, "--no-hostname_lookup"], flags);
         until("the master to be a candidate", || (candidacies() > before).then_some(()));
         master
     }
@@ -62,7 +65,7 @@ impl Testbed {
             "--resources=cpus:2;mem:2048;disk:2048;ports:[]",
             "--registration_backoff_factor=10ms",
         ];
-        self.start(machine, &["agent", SESSION, "--no-hostname_lookup"], &flags)
+        self.start(machine, &["agent", OPEN, SESSION, "--no-hostname_lookup"], &flags)
     }
 }
 

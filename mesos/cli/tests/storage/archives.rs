@@ -68,7 +68,8 @@ fn import_that_is_interrupted_by_a_restart_leaves_no_volume() {
     Shell::of(&cluster).output("volumes create first --size 1MB");
     let mut upload = Connection::open(cluster.agent(0));
     let path = "/api/ext/v1/storage/import?provider=local&name=half&profile=local&role=db&bytes=2000000";
-    upload.send(format!("POST {path} HTTP/1.1\r\nHost: agent\r\nContent-Length: 10240\r\n\r\n").as_bytes());
+    upload
+        .send(format!("POST {path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10240\r\n\r\n").as_bytes());
     until("the volume", || (stored_volumes(&cluster) == 2).then_some(()));
     assert_eq!(Shell::of(&cluster).rows("volumes").len(), 1);
     cluster.agent_daemon(0).kill();

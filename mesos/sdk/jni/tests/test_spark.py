@@ -1,6 +1,7 @@
 import os
 import shutil
 import signal
+import subprocess
 
 from cluster import LIBRARY, SPARK, TESTS, ClusterTest, eventually, free_port, get, processes_in
 
@@ -31,6 +32,26 @@ class Spark(ClusterTest):
         self.assertIn(f"run {SUMS}", output)
         (framework,) = eventually(lambda: get(master.port, "/frameworks")["completed_frameworks"])
         self.assertEqual(len({task["slave_id"] for task in framework["completed_tasks"]}), 2)
+
+    def test_driver_on_another_machine_needs_only_a_trusted_network(self):
+        here, there = "198.18.7.1", "198.18.7.2"
+        subprocess.run(["ip", "netns", "add", "spark-driver"], check=True)
+        self.addCleanup(subprocess.run, ["ip", "netns", "delete", "spark-driver"], check=True)
+        for command in [
+            "link add spark0 up type veth peer name eth0 netns spark-driver",
+            f"address add {here}/30 dev spark0",
+            f"-n spark-driver address add {there}/30 dev eth0",
+            "-n spark-driver link set eth0 up",
+            "-n spark-driver link set lo up",
+        ]:
+            subprocess.run(["ip", *command.split()], check=True)
+        master = self.master("--ip=0.0.0.0", f"--advertise_ip={here}", f"--trusted_networks={there}")
+        self.agent(master.address, LIBPROCESS_IP=here)
+        settings = [f"--conf=spark.{it}" for it in [*SETTINGS, f"driver.host={there}"]]
+        submit = [SPARK / "bin/spark-submit", f"--master=mesos://{here}:{master.port}", *settings]
+        command = ["nsenter", "--net=/run/netns/spark-driver", *submit, TESTS / "spark_job.py", "run"]
+        job = self.start(*command, LIBPROCESS_IP=there, SPARK_LOCAL_IP=there, **LIBRARY)
+        self.assertIn(f"run {SUMS}", job.finish())
 
     def test_fine_grained_mode_uses_the_executor_driver(self):
         job = self.submit(self.cluster(cpus=2).address, "run", options=["--conf=spark.mesos.coarse=false"])
