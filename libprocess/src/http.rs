@@ -111,7 +111,9 @@ pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
 pub(crate) use messages::message::{OptionalHeaders, append_message, encode_with, message_bytes};
 pub use operation::Operation;
-pub use policy::{AccessPolicy, Certificate, MessageOrigin, NODE_HEADER, Reach, UnreachableCallback, Verdict};
+pub use policy::{
+    AccessPolicy, Certificate, MessageOrigin, NODE_HEADER, Reach, UnreachableCallback, Verdict,
+};
 pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};
 pub use route::Route;

@@ -134,6 +134,7 @@ impl Api {
     /// Creates a client for the master given on the command line. ZooKeeper lists a crashed leader until its
     /// session expires, so an unreachable one is looked up again until the timeout.
     pub(crate) async fn master(master: &Master) -> anyhow::Result<Self> {
+        transport::name_master(&master.master);
         let find = || async {
             let address = master.master.address(master.timeout).await?;
             anyhow::Ok(
@@ -420,7 +421,10 @@ impl Api {
         mut headers: HeaderMap,
         body: impl Into<Body>,
     ) -> anyhow::Result<ClientResponse> {
-        headers.extend(self.authorization_header()?);
+        match self.authorization_header()? {
+            Some(authorization) => headers.extend([authorization]),
+            None => transport::prepare_for(&self.address).await,
+        }
         // A job server has no streams.
         if let Some(token) = self.login.token().filter(|_| !path.starts_with("/jobs/")) {
             crate::stored_login::presentation::keep_presenting(

@@ -258,6 +258,7 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::security::closing::serve(&node)?;
+    mesos_daemon::security::gate::publish_owner_credential(&node)?;
     joining::check(&node, &flags.joining, flags.access.is_secure())?;
     let setup = MasterSetup {
         work_dir: flags.work_dir.as_deref(),
@@ -302,6 +303,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::security::closing::serve(&node)?;
+    mesos_daemon::security::gate::publish_owner_credential(&node)?;
     joining::check(&node, &flags.joining, flags.access.is_secure())?;
     // Other processes use paths under the work directory, so they must not depend on the current directory.
     flags.work_dir =
@@ -337,6 +339,7 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::security::closing::serve(&node)?;
+    mesos_daemon::security::gate::publish_owner_credential(&node)?;
     joining::check(&node, &flags.joining, flags.access.is_secure())?;
     mesos_daemon::version::serve(&node)?;
     findings::log(&node, &flags, Role::Framework);

@@ -1,18 +1,26 @@
-//! How the CLI connects to daemons after `mesos login TOKEN`.
+//! How the CLI proves who it is to closed daemons: with the certificate of `mesos login TOKEN`, or as their owner.
 //!
 //! A closed daemon accepts TLS beside plain text and has an `http` address, so the scheme does not decide.
 
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::path::Path;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 
 use anyhow::{Context as _, Result};
 use libprocess::Node;
+use libprocess::http::header::HeaderValue;
 use libprocess::http::{AccessPolicy, Certificate, Client, Reach};
 use libprocess::tls::Tls;
 use mesos_auth::{Bundle, Role};
 use mesos_daemon::network::is_on_this_machine;
+use mesos_daemon::security::gate::{self, owner_authorization};
+use tokio::sync::OnceCell;
 
+use crate::address::Address;
+use crate::leader::Leader;
+use crate::local_master::LocalMaster;
+
+static OWNER: LazyLock<Arc<OwnerPolicy>> = LazyLock::new(Arc::default);
 static LOGIN: OnceLock<Arc<dyn AccessPolicy>> = OnceLock::new();
 
 #[derive(Debug)]
@@ -32,6 +40,10 @@ impl LoginPolicy {
 }
 
 impl AccessPolicy for LoginPolicy {
+    fn authorization(&self, to: SocketAddr) -> Option<HeaderValue> {
+        owner_authorization(to).filter(|_| !self.names(to))
+    }
+
     fn tls(&self) -> Option<Tls> {
         Some(self.tls.clone())
     }
@@ -63,16 +75,74 @@ pub(crate) fn has_login() -> bool {
     LOGIN.get().is_some()
 }
 
+/// Lets the owner of a master on this machine reach the rest of its cluster, with that master's certificate.
+#[derive(Debug, Default)]
+struct OwnerPolicy {
+    /// The master that the command names.
+    master: OnceLock<Leader>,
+    tls: OnceCell<Option<Tls>>,
+}
+
+impl AccessPolicy for OwnerPolicy {
+    fn authorization(&self, to: SocketAddr) -> Option<HeaderValue> {
+        owner_authorization(to)
+    }
+
+    fn tls(&self) -> Option<Tls> {
+        self.tls.get()?.clone()
+    }
+
+    /// The address may belong to another cluster, which is open.
+    fn reach(&self, to: SocketAddr) -> Reach {
+        if is_on_this_machine(to.ip()) { Reach::Plain } else { Reach::Either }
+    }
+}
+
+/// Notes the master that the command names. Only the first call has an effect.
+pub(crate) fn name_master(master: &Leader) {
+    OWNER.master.get_or_init(|| master.clone());
+}
+
+/// Makes later connections to other machines use the certificate of a master on this one, if this user can read its key
+/// and has no certificate of their own.
+pub(crate) async fn act_as_owner() {
+    let find = async || {
+        let masters = LocalMaster::all(OWNER.master.get()).await.ok()?;
+        let open = |master: &LocalMaster| {
+            Bundle::open(&gate::directory(&master.work_dir, Role::Master), Role::Master).ok()
+        };
+        Tls::new(masters.iter().find_map(open)?.tls_settings()).ok()
+    };
+    if !has_login() && libprocess::tls::scheme() == "http" {
+        OWNER.tls.get_or_init(find).await;
+    }
+}
+
+/// Like [`act_as_owner`], if a request without a credential is about to go to another machine.
+pub(crate) async fn prepare_for(address: &Address) {
+    let is_elsewhere = async || {
+        let resolved = tokio::net::lookup_host(address.authority()).await;
+        resolved.is_ok_and(|mut all| all.all(|it| !is_on_this_machine(it.ip())))
+    };
+    if !has_login()
+        && !OWNER.tls.initialized()
+        && address.url("").starts_with("http:")
+        && is_elsewhere().await
+    {
+        act_as_owner().await;
+    }
+}
+
+fn policy() -> Arc<dyn AccessPolicy> {
+    LOGIN.get().cloned().unwrap_or_else(|| Arc::clone(&*OWNER) as _)
+}
+
 /// Returns a client for the cluster's daemons.
 pub(crate) fn client() -> Client {
-    Client::builder().tls_from_environment().access_policy(LOGIN.get()).build()
+    Client::builder().tls_from_environment().access_policy(Some(&policy())).build()
 }
 
 /// Starts a node whose schedulers connect as [`client`] does.
 pub(crate) async fn scheduler_node() -> Result<Node> {
-    let builder = match LOGIN.get() {
-        Some(policy) => Node::builder().access_policy(Arc::clone(policy)),
-        None => Node::builder(),
-    };
-    builder.start().await.context("cannot listen on the loopback address")
+    Node::builder().access_policy(policy()).start().await.context("cannot listen on the loopback address")
 }

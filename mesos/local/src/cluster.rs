@@ -214,6 +214,7 @@ async fn listen(address: SocketAddr, builder: std::io::Result<NodeBuilder>) -> R
     let node = builder.map_err(StartError::Node)?.start().await;
     let node = node.map_err(|source| StartError::Listen { address, source })?;
     mesos_daemon::security::closing::serve(&node).map_err(StartError::Node)?;
+    mesos_daemon::security::gate::publish_owner_credential(&node).map_err(StartError::Node)?;
     Ok(node)
 }
 

@@ -31,6 +31,8 @@ use crate::daemon::USAGE;
 use crate::os::Interrupts;
 use crate::output::{line, note};
 
+const OWNER_LOOKUP_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
+
 /// Maximum time to wait for the master to accept the framework's teardown.
 const TEARDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -61,6 +63,11 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     let mut open: Vec<TaskId> = plan.tasks.iter().map(|task| task.task_id.clone()).collect();
     let mut waits = Waits::new(master(&flags)?);
     waits.set_role(&flags.role);
+    if flags.secret.is_none() && login(&flags).token().is_none() {
+        // The leader may be on another machine. The scheduler does not wait for a master that is silent.
+        crate::transport::name_master(&master(&flags)?.master);
+        let _ = tokio::time::timeout(OWNER_LOOKUP_TIMEOUT, crate::transport::act_as_owner()).await;
+    }
     let node = crate::transport::scheduler_node().await?;
     let (launcher, events) = Launcher::new(plan);
     let mut config = Config::new(&flags.master, info(&flags)?);

@@ -152,6 +152,10 @@ async fn follow(
         Ok(found) => found,
         Err(error) => return Outcome { status: Err(error), forced: false },
     };
+    if args.master.is_some() && args.login.credential().is_none() && args.login.token().is_none() {
+        // The leader may be on another machine.
+        crate::transport::act_as_owner().await;
+    }
     let node = match crate::transport::scheduler_node().await {
         Ok(node) => node,
         Err(error) => return Outcome { status: Err(error), forced: false },

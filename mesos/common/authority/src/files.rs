@@ -16,9 +16,7 @@ fn failed(action: &str, path: &Path) -> impl FnOnce(Error) -> Error {
 }
 
 pub(crate) fn create_directory(path: &Path) -> io::Result<()> {
-    std::fs::create_dir_all(path)
-        .and_then(|()| mesos_os::set_mode(path, 0o700))
-        .map_err(failed("create", path))
+    std::fs::create_dir_all(path).and_then(|()| mesos_os::make_private(path)).map_err(failed("create", path))
 }
 
 pub(crate) fn read(path: &Path) -> io::Result<String> {

@@ -40,7 +40,7 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         agent.tasks.keys().chain(servers.iter().map(|server| &server.framework)).collect();
     let users = users.into_iter().filter_map(|framework| view.snapshot.framework(framework));
     let users: Vec<_> =
-        users.filter(|it| is_job_server(&it.info, None) && visibility.framework(&it.info)).collect();
+        users.filter(|it| is_job_server(&it.info) && visibility.framework(&it.info)).collect();
     let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
     let clock = master.node().clock();
     let draining = draining(&view).join(",");

@@ -4,7 +4,9 @@ use std::net::SocketAddr;
 
 use libprocess::http::{HeaderMap, Request, Response};
 use libprocess::{Node, Pid};
+use mesos_access::Subject;
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
+use mesos_daemon::security::gate::Gate;
 use mesos_discovery::{FRAMEWORK_LABEL, Source, Sources};
 use serde_json::json;
 
@@ -54,12 +56,12 @@ impl Server {
 /// Returns the visible job servers that are more than a claim, one for each address. Connected ones come first.
 pub(super) fn trusted(node: &Node, view: &View, visibility: &Visibility) -> Vec<Server> {
     let mut claimants: Vec<_> =
-        view.snapshot.frameworks.values().filter(|it| is_job_server(&it.info, None)).collect();
+        view.snapshot.frameworks.values().filter(|it| is_job_server(&it.info)).collect();
     claimants.sort_by_key(|framework| (!framework.is_connected(), &framework.id));
     let mut servers: Vec<Server> = Vec::new();
     for framework in claimants.into_iter().filter(|it| visibility.framework(&it.info)) {
         let Some((scheme, address)) = origin(framework.info.webui_url()) else { continue };
-        let Some(trust) = trust(&framework.info, address, node.address(), &view.identity) else { continue };
+        let Some(trust) = trust(node, &framework.info, address, &view.identity) else { continue };
         // A claim must not make the master send credentials in plain text.
         let scheme =
             if node.tls().is_some_and(|tls| !tls.settings().support_downgrade) { "https" } else { scheme };
@@ -77,14 +79,17 @@ fn origin(url: &str) -> Option<(&'static str, SocketAddr)> {
     Some((scheme, rest.split('/').next()?.parse().ok()?))
 }
 
-fn trust(info: &FrameworkInfo, address: SocketAddr, own: SocketAddr, identity: &Identity) -> Option<Trust> {
-    let flags = &identity.flags;
-    let known = principals(identity);
-    if !is_job_server(info, known.as_deref()) {
+fn trust(node: &Node, info: &FrameworkInfo, address: SocketAddr, identity: &Identity) -> Option<Trust> {
+    let (flags, own) = (&identity.flags, node.address());
+    let known = Known::of(node, identity);
+    if !known.includes(info) {
         return None;
     }
-    let has_proven_principal =
-        known.is_some() && flags.authenticate_frameworks && flags.authenticate_http_frameworks;
+    let has_proven_principal = match known {
+        Known::Principals(_) => flags.authenticate_frameworks && flags.authenticate_http_frameworks,
+        Known::Owners => flags.job_server_addresses.is_empty(),
+        Known::None => false,
+    };
     let is_listed = flags.job_server_addresses.iter().any(|listed| listed.parse() == Ok(address));
     if has_proven_principal || is_listed || address == own {
         return Some(Trust::Verified);
@@ -100,11 +105,10 @@ pub(crate) async fn list(master: Pid<MasterProcess>, request: Request) -> Result
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
     let visibility = gate::visibility(&master, &request).await?;
-    let known = principals(&view.identity);
+    let known = Known::of(master.node(), &view.identity);
     let trusted = trusted(master.node(), &view, &visibility);
     let frameworks = view.snapshot.frameworks.values();
-    let servers =
-        frameworks.filter(|it| is_job_server(&it.info, known.as_deref()) && visibility.framework(&it.info));
+    let servers = frameworks.filter(|it| known.includes(&it.info) && visibility.framework(&it.info));
     let servers = servers.map(|framework| {
         let info = &framework.info;
         let server = trusted.iter().find(|server| server.framework == framework.id);
@@ -112,7 +116,7 @@ pub(crate) async fn list(master: Pid<MasterProcess>, request: Request) -> Result
             "name": info.name,
             "principal": info.principal,
             "url": info.webui_url,
-            "verified": known.is_some(),
+            "verified": known != Known::None,
             "framework_id": framework.id.value,
             "connected": framework.is_connected(),
             "relayed_to": server.map(|server| server.address),
@@ -139,7 +143,7 @@ pub(super) fn draining(view: &View) -> Vec<&str> {
 /// Returns the names of the visible job servers that may be moving instances off an agent.
 pub(super) fn vacating(view: &View, visibility: &Visibility, agent: &AgentId) -> Vec<String> {
     let frameworks = view.snapshot.vacating_frameworks(agent);
-    let servers = frameworks.filter(|info| is_job_server(info, None) && visibility.framework(info));
+    let servers = frameworks.filter(|info| is_job_server(info) && visibility.framework(info));
     servers.map(|info| info.name.clone()).collect()
 }
 
@@ -147,20 +151,50 @@ pub(super) fn vacating(view: &View, visibility: &Visibility, agent: &AgentId) ->
 pub(crate) async fn sources(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
-    let known = principals(&view.identity);
+    let known = Known::of(master.node(), &view.identity);
     let frameworks = view.snapshot.frameworks.values();
-    let mut servers: Vec<_> = frameworks.filter(|it| is_job_server(&it.info, known.as_deref())).collect();
+    let mut servers: Vec<_> = frameworks.filter(|it| known.includes(&it.info)).collect();
     servers.sort_by_key(|framework| (!framework.is_connected(), &framework.id));
     let sources = servers.into_iter().filter_map(|framework| {
         let info = &framework.info;
-        Some(Source { name: info.name.clone(), url: info.webui_url.clone()?, verified: known.is_some() })
+        Some(Source { name: info.name.clone(), url: info.webui_url.clone()?, verified: known != Known::None })
     });
     Ok(Response::json(json!(Sources { sources: sources.collect() }).to_string()))
 }
 
-pub(super) fn is_job_server(info: &FrameworkInfo, known: Option<&[String]>) -> bool {
+/// Returns whether a framework claims to be a job server.
+pub(super) fn is_job_server(info: &FrameworkInfo) -> bool {
     info.labels.iter().flat_map(|it| &it.labels).any(|label| label.key == FRAMEWORK_LABEL)
-        && known.is_none_or(|known| info.principal.as_ref().is_some_and(|it| known.contains(it)))
+}
+
+/// The frameworks whose claim to be a job server is verified.
+#[derive(Debug, PartialEq, Eq)]
+enum Known {
+    /// Those with these principals.
+    Principals(Vec<String>),
+    /// Those that a closed master has admitted with all rights, as it does job servers that have joined.
+    Owners,
+    None,
+}
+
+impl Known {
+    fn of(node: &Node, identity: &Identity) -> Self {
+        match principals(identity) {
+            Some(principals) => Self::Principals(principals),
+            None if Gate::of(node).is_some_and(|gate| gate.is_closed()) => Self::Owners,
+            None => Self::None,
+        }
+    }
+
+    /// Returns whether a framework is one of them. If none are known, every claim counts.
+    fn includes(&self, info: &FrameworkInfo) -> bool {
+        is_job_server(info)
+            && match self {
+                Self::Principals(known) => info.principal.as_ref().is_some_and(|it| known.contains(it)),
+                Self::Owners => info.principal.is_none() || Subject::of_framework(info).is_owner(),
+                Self::None => true,
+            }
+    }
 }
 
 pub(crate) fn principals(identity: &Identity) -> Option<Vec<String>> {

@@ -12,6 +12,7 @@ mod executors;
 mod membership;
 mod messages;
 mod networks;
+mod owner_credential;
 mod requests;
 mod stage;
 mod transition;
@@ -30,6 +31,9 @@ pub use membership::Membership;
 use mesos_auth::{Bundle, Role};
 use messages::PlainPeers;
 pub use networks::Networks;
+use owner_credential::OwnerCredential;
+pub(super) use owner_credential::owner_secret;
+pub use owner_credential::{owner_authorization, publish_owner_credential};
 use parking_lot::RwLock;
 pub(super) use requests::Entrance;
 pub use stage::{Stage, Storage};
@@ -50,6 +54,7 @@ pub struct Gate {
     /// Verifies the tokens that an agent gives to its executors and resource providers.
     tokens: OnceLock<Arc<dyn Authenticator>>,
     executors: OnceLock<Arc<dyn Executors>>,
+    owner_credential: OnceLock<OwnerCredential>,
     plain_peers: RwLock<PlainPeers>,
     transition: Transition,
 }
@@ -70,6 +75,7 @@ impl Gate {
             membership: OnceLock::new(),
             tokens: OnceLock::new(),
             executors: OnceLock::new(),
+            owner_credential: OnceLock::new(),
             plain_peers: RwLock::default(),
             transition: Transition::load(storage.map(|it| directory(&it.work_dir, role)).as_deref())?,
         };
@@ -168,7 +174,7 @@ pub fn directory(work_dir: &Path, role: Role) -> PathBuf {
 /// Fails if it cannot be created.
 pub fn create_directory(directory: &Path) -> io::Result<()> {
     stout::fs::create_dir_durable(directory)?;
-    mesos_os::set_mode(directory, 0o700)
+    mesos_os::make_private(directory)
 }
 
 impl std::fmt::Debug for Gate {

@@ -7,6 +7,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 use libprocess::Node;
+use libprocess::http::header::HeaderValue;
 use libprocess::http::{
     AccessPolicy, Authenticator, Certificate, MessageOrigin, Reach, Request, Response, UnreachableCallback,
     Verdict,
@@ -15,6 +16,7 @@ use libprocess::tls::Tls;
 use mesos_auth::{PeerPolicy, Role};
 
 use super::gate::Gate;
+use super::gate::{owner_authorization, owner_secret};
 use super::joining::routes::{JOIN_ROUTE, STANDBY_ROUTE};
 use super::{bearer_token, oidc, secrets, sync};
 use crate::flags::AccessFlags;
@@ -144,7 +146,11 @@ fn name_of(host: &str) -> &str {
 
 impl AccessPolicy for DaemonPolicy {
     fn token(&self, to: SocketAddr) -> Option<String> {
-        self.peers()?.token(to)
+        owner_secret(to).filter(|_| self.gate.is_some()).or_else(|| self.peers()?.token(to))
+    }
+
+    fn authorization(&self, to: SocketAddr) -> Option<HeaderValue> {
+        owner_authorization(to).filter(|_| self.gate.is_some())
     }
 
     fn check_message(&self, own: SocketAddr, origin: &MessageOrigin<'_>) -> Verdict {

@@ -49,6 +49,9 @@ impl Gate {
         let as_executor =
             || self.executor_sender(origin.connection, sender, origin.name).filter(|_| !is_forwarded);
         if caller.is_some_and(|caller| caller.is_admitted(is_forwarded))
+            || origin
+                .token
+                .is_some_and(|token| self.is_owner_secret(origin.connection.peer, token.as_bytes()))
             || as_executor().is_some_and(|admission| matches!(admission.peek(), Some(Some(_))))
         {
             self.expect_plain(sender);

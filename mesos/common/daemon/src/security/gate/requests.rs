@@ -44,6 +44,9 @@ impl Entrance {
         {
             return Ok(executor);
         }
+        if has_secret && self.gate.has_owner_credential(request) {
+            return Ok(self.admit(request));
+        }
         if !has_secret && self.is_daemon_with_all_rights(request) {
             return Ok(Authentication::Anonymous);
         }
@@ -80,6 +83,9 @@ impl Entrance {
 
     fn judge_by_connection(&self, caller: &Caller, request: &Request) -> Authentication {
         if !caller.is_admitted(request.is_forwarded()) {
+            if let Some(advice) = self.gate.owner_advice(request.peer) {
+                return Authentication::Explained { challenges: vec![challenge()], advice };
+            }
             let advice = caller.advice().to_owned();
             // A challenge would make a browser send a password in plain text.
             return match request.connection.is_encrypted {
@@ -87,6 +93,11 @@ impl Entrance {
                 false => Authentication::Forbidden(advice),
             };
         }
+        self.admit(request)
+    }
+
+    /// Admits a client that has all rights, or the member for which it relays a request.
+    fn admit(&self, request: &Request) -> Authentication {
         match (request.headers.contains_key(ON_BEHALF_OF), relayed_principal(request)) {
             (false, _) => Authentication::Anonymous,
             (true, Some(principal)) if self.gate.membership().is_some() => {

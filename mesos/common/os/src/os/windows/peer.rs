@@ -1,8 +1,9 @@
 //! Who is at the other end of a TCP connection within this machine. No socket is identified, so owners show a
 //! credential from a file.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 use crate::Place;
 
@@ -21,6 +22,24 @@ impl LocalPeer {
     #[must_use]
     pub fn listening(_address: SocketAddr) -> Option<Self> {
         None
+    }
+
+    /// Returns `None`.
+    #[must_use]
+    pub fn of_process(_process: u32, _user: u32, _accepted: Instant) -> Option<Self> {
+        None
+    }
+
+    /// Returns `false`, because containers share the machine's addresses.
+    #[must_use]
+    pub fn is_address_of_container(_ip: IpAddr) -> bool {
+        false
+    }
+
+    /// Returns a process that has the socket open.
+    #[must_use]
+    pub fn process(&self) -> Option<u32> {
+        match *self {}
     }
 
     /// Returns where the socket is.
