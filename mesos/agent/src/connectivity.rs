@@ -97,12 +97,16 @@ impl AgentProcess {
             return;
         }
         *due = cx.now() + SILENCE_WARNING_INTERVAL;
+        if mesos_daemon::security::joining::is_cut_off(cx.node(), leader.pid.address()) {
+            return warn!(master = %leader.pid, "cannot register without --join, or --profile=open in an open cluster");
+        }
         let address = cx.node().address();
         warn!(
             master = %leader.pid,
             "the master accepts connections but has not responded to the registration; it must be able to \
              connect to this agent at {address}: open that port, or set --ip or --advertise_ip to an address \
-             that it can reach. Both must also have the same TLS settings. See 'mesos agents' and the master's log"
+             that it can reach. Both must also have the same TLS settings, and the master must admit this agent: one that was \
+             removed, or whose master has a new authority, needs a new token in --join. See 'mesos agents' and the master's log"
         );
     }
 }

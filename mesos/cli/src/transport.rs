@@ -5,6 +5,7 @@
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::path::Path;
 use std::sync::{Arc, LazyLock, OnceLock};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use libprocess::Node;
@@ -14,11 +15,13 @@ use libprocess::tls::Tls;
 use mesos_auth::{Bundle, Role};
 use mesos_daemon::network::is_on_this_machine;
 use mesos_daemon::security::gate::{self, owner_authorization};
-use tokio::sync::OnceCell;
+use tokio::sync::Mutex;
 
 use crate::address::Address;
 use crate::leader::Leader;
 use crate::local_master::LocalMaster;
+
+const SEARCH_INTERVAL: Duration = Duration::from_secs(1);
 
 static OWNER: LazyLock<Arc<OwnerPolicy>> = LazyLock::new(Arc::default);
 static LOGIN: OnceLock<Arc<dyn AccessPolicy>> = OnceLock::new();
@@ -80,7 +83,9 @@ pub(crate) fn has_login() -> bool {
 struct OwnerPolicy {
     /// The master that the command names.
     master: OnceLock<Leader>,
-    tls: OnceCell<Option<Tls>>,
+    tls: OnceLock<Tls>,
+    /// When the certificate was last looked for. A master gets it while it is being closed.
+    searched: Mutex<Option<Instant>>,
 }
 
 impl AccessPolicy for OwnerPolicy {
@@ -89,7 +94,11 @@ impl AccessPolicy for OwnerPolicy {
     }
 
     fn tls(&self) -> Option<Tls> {
-        self.tls.get()?.clone()
+        self.tls.get().cloned()
+    }
+
+    fn generation(&self) -> u64 {
+        self.tls.get().is_some().into()
     }
 
     /// The address may belong to another cluster, which is open.
@@ -113,9 +122,17 @@ pub(crate) async fn act_as_owner() {
         };
         Tls::new(masters.iter().find_map(open)?.tls_settings()).ok()
     };
-    if !has_login() && libprocess::tls::scheme() == "http" {
-        OWNER.tls.get_or_init(find).await;
+    let mut searched = OWNER.searched.lock().await;
+    if needs_certificate() && searched.is_none_or(|at| at.elapsed() >= SEARCH_INTERVAL) {
+        if let Some(tls) = find().await {
+            OWNER.tls.get_or_init(|| tls);
+        }
+        *searched = Some(Instant::now());
     }
+}
+
+fn needs_certificate() -> bool {
+    !has_login() && OWNER.tls.get().is_none() && libprocess::tls::scheme() == "http"
 }
 
 /// Like [`act_as_owner`], if a request without a credential is about to go to another machine.
@@ -124,11 +141,7 @@ pub(crate) async fn prepare_for(address: &Address) {
         let resolved = tokio::net::lookup_host(address.authority()).await;
         resolved.is_ok_and(|mut all| all.all(|it| !is_on_this_machine(it.ip())))
     };
-    if !has_login()
-        && !OWNER.tls.initialized()
-        && address.url("").starts_with("http:")
-        && is_elsewhere().await
-    {
+    if needs_certificate() && address.url("").starts_with("http:") && is_elsewhere().await {
         act_as_owner().await;
     }
 }

@@ -251,7 +251,7 @@ fn standby_masters_redirect_to_the_leader() {
     };
     let port = address.rsplit(':').next().expect("a port");
     for (method, path, rest) in [
-        ("GET", "/master/state?jsonp=f", "/master/state?jsonp=f"),
+        ("GET", "/master/tasks?limit=1", "/master/tasks?limit=1"),
         ("GET", "/redirect", ""),
         ("POST", "/api/v1", "/master/api/v1"),
         ("POST", "/master/api/v1/scheduler", "/master/api/v1/scheduler"),

@@ -64,6 +64,8 @@ fn workstation_uses_every_daemon_right_after_its_login() {
     });
     let (token, job) = (succeed(&scratch, &["security", "token", "operator"]), home.file("web.toml", JOB));
 
+    assert_eq!(succeed(&scratch, &["run", "--master", &master, "echo for the owner"]), "for the owner");
+
     lan.on(1, || {
         let master_flag = format!("--master={master}");
         fail(&home, &["run", &master_flag, "true"], "mesos security token");
@@ -186,6 +188,56 @@ fn restored_master_is_closed_and_has_the_authority_only_on_request() {
     until_ok(&master, "/weights");
     assert_eq!(request(&master, "GET", "/state", &[("X-Forwarded-For", "10.0.0.9")], b"").status, 403);
     succeed(&home, &["agents"]);
+}
+
+#[test]
+fn restored_authority_learns_a_later_removal_from_an_agent() {
+    let (mut cluster, ann, bob) = (Cluster::separate(1, &[], &[]), Scratch::new(), Scratch::new());
+    let master = cluster.master().to_owned();
+    let agents_policy = cluster.scratch.join("agent-0/security/agent/credentials.json");
+    let agent_knows_ann = || std::fs::read_to_string(&agents_policy).is_ok_and(|it| it.contains("\"ann\""));
+    for (home, name) in [(&ann, "ann"), (&bob, "bob")] {
+        succeed(home, &["login", &security(&cluster.scratch, &master, &["token", "operator", name])]);
+    }
+    until("the agent to know her", || agent_knows_ann().then_some(()));
+    succeed(
+        &cluster.scratch,
+        &["backup", "save", "copy", "--only=registry", "--with-authority", "--master", &master],
+    );
+    security(&cluster.scratch, &master, &["remove", "ann"]);
+    until("the agent to forget her", || (!agent_knows_ann()).then_some(()));
+
+    cluster.daemon().kill();
+    let scratch = &cluster.scratch;
+    succeed(scratch, &["backup", "restore", "copy", "--master-work-dir=restored", "--with-authority"]);
+    let port = format!("--port={}", master.split_once(':').unwrap().1);
+    let _restored = start(scratch, "restored", &["master", "--ip=127.0.0.1", &port]);
+    until_ok(&master, "/weights");
+    until("the removal", || (run(&ann, &["agents"]).code != Some(0)).then_some(()));
+    assert!(!security(scratch, &master, &["list"]).contains("ann"));
+    succeed(&bob, &["agents"]);
+}
+
+#[test]
+fn later_operator_runs_containers_only_as_nobody() {
+    if !nix::unistd::geteuid().is_root() {
+        return skip("switching users requires root");
+    }
+    let (cluster, home) = (Cluster::separate(1, &[], &[]), Scratch::new());
+    std::fs::set_permissions(cluster.scratch.path(), std::fs::Permissions::from_mode(0o755)).unwrap();
+    let token = security(&cluster.scratch, cluster.master(), &["token", "operator", "eve", "--user=nobody"]);
+    succeed(&home, &["login", &token]);
+    let credentials = cluster.scratch.join("agent-0/security/agent/credentials.json");
+    until("the agent to know her", || {
+        std::fs::read_to_string(&credentials).ok()?.contains("eve").then_some(())
+    });
+    let launch = ["containers", "launch", "--agent", cluster.agent(0)];
+    until("the agent to apply that", || {
+        let refused = run(&home, &[&launch[..], &["--user=root", "true"]].concat());
+        refused.stderr.contains("Not authorized to run as user 'root'").then_some(())
+    });
+    let id = succeed(&home, &[&launch[..], &["test $(id -u) = 65534"]].concat());
+    succeed(&home, &["containers", "wait", "--agent", cluster.agent(0), &id]);
 }
 
 #[test]

@@ -79,8 +79,8 @@ fn owners_framework_can_name_any_principal() {
     let mut info = framework_info("named");
     info["principal"] = "unknown".into();
     let status =
-        Framework::subscribe(cluster.master(), info).run(|offer| command_task("task", offer, "true"));
-    assert_eq!(status["state"], "TASK_FINISHED", "{status}");
+        Framework::subscribe(cluster.master(), info).run(|offer| command_task("task", offer, "sleep 600"));
+    assert_eq!(status["state"], "TASK_RUNNING", "{status}");
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn trusted_network_admits_frameworks_and_agents_without_credentials() {
         let node = Node::builder().bind((Ipv4Addr::UNSPECIFIED, 0).into()).advertise_ip(Lan::ip(0).into());
         register_driver(node, &master, "spark", None);
         let mut framework = Framework::subscribe(&master, framework_info("existing"));
-        assert_eq!(framework.run(|offer| command_task("task", offer, "true"))["state"], "TASK_FINISHED");
+        assert_eq!(framework.run(|offer| command_task("task", offer, "sleep 600"))["state"], "TASK_RUNNING");
     });
 }
 

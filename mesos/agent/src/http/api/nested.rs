@@ -134,7 +134,8 @@ pub(super) async fn prepare(
     let limits = ExecutorLimits::of(incoming, id);
     limits.iter().try_for_each(|limits| limits.check(config)).map_err(Response::forbidden)?;
     let owner = view.owner(id);
-    let has_token = !subject.claims.is_empty();
+    // The user of an identity provider has claims too, beside a name.
+    let has_token = subject.principal.is_none() && !subject.claims.is_empty();
     let launcher = Launcher::new(&view.workload, owner, (!has_token || owner.is_none()).then_some(subject));
     let user = match (&config.user, &id.parent) {
         (None, Some(parent)) => user_of(view, parent).await?,
@@ -143,10 +144,7 @@ pub(super) async fn prepare(
     let checked = match has_token {
         // The user of the parent was authorized for the same framework. A resource provider has no framework.
         true => config.command.user.as_deref().filter(|_| owner.is_some()),
-        false => {
-            let is_member = incoming.request.principal.is_some() && is_guarded(incoming.agent.node());
-            config.command.user.as_deref().or(user.as_deref()).filter(|_| is_member)
-        }
+        false => config.command.user.as_deref().or(user.as_deref()).filter(|_| is_from_member(incoming)),
     };
     if let Some(user) = checked {
         launcher.check_user(&view.setup, user).await.map_err(Response::forbidden)?;
@@ -156,6 +154,12 @@ pub(super) async fn prepare(
         limits.limit_image_user(config);
     }
     Ok(())
+}
+
+/// Returns whether a request is from a principal to which an authority grants only some users.
+fn is_from_member(incoming: &Incoming) -> bool {
+    let principal = incoming.request.principal.as_ref();
+    principal.is_some_and(|it| it.value.is_some()) && is_guarded(incoming.agent.node())
 }
 
 /// Returns the user that a container passes on to those nested in it, or `None` if it does not exist.
@@ -213,8 +217,8 @@ pub(super) fn config(
 ) -> ContainerConfig {
     let workload = &incoming.view.workload;
     let standalone = id.parent.is_none();
-    let default_user =
-        (standalone && incoming.view.setup.flags.access.is_secure()).then(|| DEFAULT_USER.to_owned());
+    let is_limited = incoming.view.setup.flags.access.is_secure() || is_from_member(incoming);
+    let default_user = (standalone && is_limited).then(|| DEFAULT_USER.to_owned());
     let user = command.user.clone().or(default_user).filter(|_| workload.options().switch_user);
     let directory = workload.layout().container(&id.value);
     ContainerConfig { user, container, standalone, ..ContainerConfig::new(command, directory) }

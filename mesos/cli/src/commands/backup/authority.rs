@@ -4,15 +4,27 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use mesos_auth::{Bundle, Role};
 use mesos_authority::Authority;
+use mesos_daemon::security::gate;
 
 use super::move_aside;
 use crate::os::copy_owner;
 
 const DIRECTORY: &str = "authority";
 
+pub(super) const MISSING: &str = "warning: this restores no authority. Unless the master starts with --join or \
+    --profile=secure, it creates a new one, and every login and every daemon on another machine needs a new token. To \
+    avoid that, save and restore with --with-authority";
+
 pub(super) fn is_in(backup: &Path) -> bool {
     backup.join(DIRECTORY).exists()
+}
+
+/// Returns whether a master's work directory has an authority, or a certificate from one.
+pub(super) fn is_known_in(work_dir: &Path) -> bool {
+    Authority::held_in(work_dir).exists()
+        || gate::directory(work_dir, Role::Master).join(Bundle::CERTIFICATE).exists()
 }
 
 pub(super) fn save(source: &Path, backup: &Path) -> Result<()> {

@@ -41,6 +41,13 @@ pub(super) async fn restore(args: &Restore) -> Result<()> {
     if let Some(work_dir) = authority_target {
         authority::check(&args.directory, work_dir, args.force || args.dry_run)?;
     }
+    if let Some(work_dir) = &args.master_work_dir
+        && authority_target.is_none()
+        && manifest.as_ref().is_some_and(|manifest| manifest.closed)
+        && !authority::is_known_in(work_dir)
+    {
+        crate::output::note(authority::MISSING);
+    }
     let origin = manifest.as_ref().map_or("the offline copy".to_owned(), |manifest| plain(&manifest.created));
     for (part, work_dir, contents) in &copies {
         let limit = if args.dry_run { usize::MAX } else { LINES_MAX };

@@ -149,17 +149,18 @@ fn hint(path: &Path, text: &str, error: &FileError) -> &'static str {
     }
 }
 
-/// Gives a job the role and user of a team's member, where it has none.
+/// Gives a job the role and user of a team's member or a login, where it has none.
 fn add_team_defaults(job: &mut Map<String, Value>, config: &Config) {
-    let Some(role) = &config.role else {
+    // A login's user is the only one that it may use.
+    if config.role.is_none() && config.login_dir.is_none() {
         if let Some(user) = config.user.as_ref().filter(|_| job.get("user").is_none_or(Value::is_null)) {
             note(&plain(&format!(
                 "warning: user '{user}' in config.toml is ignored, because that file has no role; set 'user' in the job file"
             )));
         }
         return;
-    };
-    for (key, default) in [("role", Some(role)), ("user", config.user.as_ref())] {
+    }
+    for (key, default) in [("role", config.role.as_ref()), ("user", config.user.as_ref())] {
         if let Some(default) = default.filter(|_| job.get(key).is_none_or(Value::is_null)) {
             job.insert(key.to_owned(), json!(default));
         }

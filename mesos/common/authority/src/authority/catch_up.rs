@@ -91,6 +91,38 @@ impl Authority {
         Ok(self.members().iter().try_for_each(|member| self.discard_outdated_files(member))?)
     }
 
+    /// Makes the next revision follow a daemon's policy that this directory does not descend from, as after a restore.
+    /// Returns whether that was necessary. A policy at least as late as this directory's [replaces](Self::catch_up) its
+    /// contents. An earlier one, from a daemon that has been away for long, only adds its revocations.
+    ///
+    /// # Errors
+    ///
+    /// See [`CatchUpError`].
+    pub fn reconcile(&mut self, signed: &SignedPolicy) -> Result<bool, CatchUpError> {
+        let Some(own) = SignedPolicy::read(&self.directory)? else { return Ok(false) };
+        if own.follows(signed)? {
+            return Ok(false);
+        }
+        let theirs = signed.contents()?;
+        if theirs.revision >= own.contents()?.revision {
+            return self.catch_up(signed, false).map(|()| true);
+        }
+        let trusted =
+            X509::stack_from_pem(self.issuers.trusted_pem()?.as_bytes()).map_err(io::Error::from)?;
+        if !signed.is_signed_by_any(&trusted) {
+            return Err(CatchUpError::OtherAuthority);
+        }
+        self.merged.extend(signed.lineage()?);
+        self.state.revoked.extend(theirs.revoked);
+        for index in (0..self.members().len()).rev() {
+            let serials = &self.state.members[index].serials;
+            if !serials.is_empty() && serials.iter().all(|serial| self.state.revoked.contains(serial)) {
+                self.remove(index)?;
+            }
+        }
+        Ok(true)
+    }
+
     fn adopt(&mut self, Source { mut principals, teams, acls }: Source) -> io::Result<()> {
         self.teams = teams;
         self.acls = acls;

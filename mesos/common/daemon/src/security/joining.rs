@@ -12,7 +12,7 @@ mod startup;
 pub(super) mod upkeep;
 
 use std::io;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,6 +28,7 @@ pub(super) use startup::secure_directory;
 
 use super::gate::Gate;
 use super::sync::Shared;
+use crate::network::is_on_this_machine;
 
 /// The time within which a daemon notices that a file of its bundle has changed.
 const RELOAD_TIME: Duration = Duration::from_millis(1100);
@@ -85,6 +86,14 @@ pub fn check(node: &Node, flags: &JoinFlags, is_secure: bool) -> io::Result<()> 
              decide who gets in: remove one or the other",
         )),
     }
+}
+
+/// Returns whether a daemon refuses a master because it has not joined that master's cluster.
+#[must_use]
+pub fn is_cut_off(node: &Node, master: SocketAddr) -> bool {
+    Gate::of(node)
+        .is_some_and(|gate| gate.is_closed() && gate.membership().is_none() && !gate.trusts(master.ip()))
+        && !is_on_this_machine(master.ip())
 }
 
 fn gate_of(node: &Node) -> io::Result<(Arc<Gate>, PathBuf)> {

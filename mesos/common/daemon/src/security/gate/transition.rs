@@ -59,7 +59,7 @@ impl Gate {
     }
 
     /// Returns whether an address is in the flag's networks or in the stored ones.
-    pub(super) fn trusts(&self, ip: IpAddr) -> bool {
+    pub(crate) fn trusts(&self, ip: IpAddr) -> bool {
         self.trusted.contains(ip) || self.transition.stored.read().contains(ip)
     }
 

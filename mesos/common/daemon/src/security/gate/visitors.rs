@@ -60,10 +60,12 @@ impl Visit {
     }
 }
 
+type Visits = Vec<Weak<Visit>>;
+
 #[derive(Default)]
 pub(super) struct Visitors {
     senders: RwLock<Table<SocketAddr, (IpAddr, Lookup)>>,
-    clients: Mutex<Table<(IpAddr, Activity), Vec<Weak<Visit>>>>,
+    clients: Mutex<Table<(IpAddr, Activity), Visits>>,
 }
 
 /// Entries with the time at which each was last seen.

@@ -68,6 +68,33 @@ impl Seat {
         Ok(())
     }
 
+    /// Makes the authority in the master's work directory descend from a daemon's policy, so that a restore readmits nobody.
+    pub(in crate::security) async fn reconcile(
+        self: &Arc<Self>,
+        node: &Node,
+        policy: SignedPolicy,
+    ) -> io::Result<()> {
+        let _turn = self.turn.lock().await;
+        let seat = Arc::clone(self);
+        let reconciled = blocking(node, move || {
+            if seat.is_shared() || !seat.is_held() {
+                return Ok(());
+            }
+            let mut authority = Authority::open(&seat.authority)?;
+            if authority.reconcile(&policy).map_err(io::Error::other)? {
+                authority.save()?;
+                info!("the authority has caught up with the policy of a daemon");
+            }
+            Ok(())
+        });
+        reconciled.await
+    }
+
+    /// Returns whether the authority is one that `mesos security init` has made, of which there may be several copies.
+    fn is_shared(&self) -> bool {
+        !self.authority.ends_with("security/authority")
+    }
+
     /// Passes each change of the authority on, for as long as the node runs. The authority can appear at any time.
     pub(super) async fn serve(self: Arc<Self>, node: Node) {
         let (mut served, mut pending, mut last_error) = (Vec::new(), Delivery::default(), None);
@@ -109,7 +136,7 @@ impl Seat {
 
     /// Records this master as the holder. Of several masters that share one directory, the first stays it.
     fn claim(&self, authority: &Authority, address: SocketAddr) -> io::Result<()> {
-        let is_shared = !self.authority.ends_with("security/authority");
+        let is_shared = self.is_shared();
         let is_other = |holder: Holder| {
             let has_host = |it: &Member| {
                 holder.address.parse().is_ok_and(|own: SocketAddr| it.hosts.contains(&own.ip().to_string()))

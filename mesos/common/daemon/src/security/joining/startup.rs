@@ -178,7 +178,7 @@ fn remember(flags: &mut Presets<'_>, role: Role, Joined { cluster, .. }: &Joined
     let is_standalone = flags.get("standalone").is_some_and(|value| crate::security::is_true(&value));
     let settings = match role {
         Role::Master => vec![("zk", cluster.zk.clone()), ("quorum", cluster.quorum.map(|it| it.to_string()))],
-        _ => vec![("master", Some(cluster.master.clone()).filter(|_| !is_standalone))],
+        _ => vec![("master", (!is_standalone).then(|| cluster.master.clone()))],
     };
     for (name, value) in settings {
         if let (None, Some(value)) = (flags.get(name), value) {

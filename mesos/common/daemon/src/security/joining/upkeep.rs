@@ -8,9 +8,9 @@ use libprocess::Node;
 use mesos_auth::Role;
 use mesos_authority::{Applicant, JoinError, Joined, Kind};
 use mesos_os::LocalPeer;
-use tracing::{debug, info};
+use tracing::{debug, info, warn};
 
-use super::{applicant_of, blocking, gate_of, load};
+use super::{applicant_of, blocking, gate_of, is_cut_off, load};
 use crate::network::is_on_this_machine;
 use crate::security::sync::{Directory, Status};
 
@@ -26,6 +26,8 @@ pub(in crate::security) struct Upkeep {
     failure: Option<(SocketAddr, Instant, Duration)>,
     /// The leader for which nothing is left to do while the updates from it succeed.
     settled: Option<SocketAddr>,
+    /// The leader about which the daemon has last said that it is no member.
+    warned: Option<SocketAddr>,
 }
 
 impl Upkeep {
@@ -37,6 +39,14 @@ impl Upkeep {
         leader: SocketAddr,
     ) {
         let status = directory.map(Directory::status);
+        if directory.is_none() && is_cut_off(node, leader) && self.warned.replace(leader) != Some(leader) {
+            warn!(
+                master = %leader,
+                "security: this daemon has not joined the cluster, so it and a master on another machine refuse each \
+                 other: restart it with --join and a token from 'mesos security token', or with --profile=open if the \
+                 cluster is open"
+            );
+        }
         let is_well = status.as_ref().is_some_and(|status| status.error.is_none());
         let failure = self.failure.filter(|failure| failure.0 == leader);
         if is_well && self.settled == Some(leader) || failure.is_some_and(|(_, at, wait)| at.elapsed() < wait)
@@ -46,11 +56,11 @@ impl Upkeep {
         let path = directory.map(|it| it.bundle().directory.clone()).or_else(|| Some(gate_of(node).ok()?.1));
         let Some(path) = path else { return };
         match attend(node, &applicant_of(node, &path, role), status, leader).await {
-            Ok(()) => *self = Self { failure: None, settled: Some(leader) },
+            Ok(()) => (self.failure, self.settled) = (None, Some(leader)),
             Err(error) => {
                 debug!(%error, "failed to get a certificate");
                 let wait = failure.map_or(RETRY_WAIT_MIN, |(_, _, wait)| (wait * 2).min(RETRY_WAIT_MAX));
-                *self = Self { failure: Some((leader, Instant::now(), wait)), settled: None };
+                (self.failure, self.settled) = (Some((leader, Instant::now(), wait)), None);
             }
         }
     }

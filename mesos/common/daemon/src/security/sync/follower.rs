@@ -111,6 +111,8 @@ impl Follower {
             }
             (Some(mine), Some(theirs)) if !follows(&theirs, &mine) => {
                 self.with_files(move |directory| directory.apply_removals(&theirs)).await?;
+                // A leader that holds the authority merges the two.
+                let _ = self.exchange(leader, own.revision, Some(mine)).await;
                 return Err(UpdateError::Forked);
             }
             (_, Some(theirs)) => self.with_files(move |directory| directory.install_policy(&theirs)).await?,

@@ -90,6 +90,9 @@ impl Server {
     async fn compare(self, request: Request) -> Outcome {
         self.directory.daemon_of(&request).ok_or_else(not_a_daemon)?;
         let theirs: Comparison = parse(&request)?;
+        if let Some((seat, policy)) = Shared::of(&self.node).seat().zip(theirs.policy.clone()) {
+            seat.reconcile(&self.node, policy).await.map_err(failed)?;
+        }
         if let Some(policy) = theirs.policy.filter(|_| theirs.revision > self.directory.revision()) {
             self.install(policy).await?;
         }
