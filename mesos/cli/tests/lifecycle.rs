@@ -106,7 +106,7 @@ fn credentials_in_a_uri_are_in_no_status_log_or_endpoint() {
     let mut failing = command_task("failing", &offer, "true");
     failing["command"]["uris"] = uri("missing");
     let mut running = executor_task("running", &offer, "own", "sleep 1000");
-    running["executor"]["command"]["uris"] = uri("version");
+    running["executor"]["command"]["uris"] = uri("health");
     framework.launch(&offer, &[running, failing]);
     let mut texts = vec![json!(framework.updates_to_end("failing")).to_string()];
     for daemon in [cluster.master(), cluster.agent(0)] {

@@ -13,8 +13,9 @@ const REFERENCE: &str = "#/components/schemas/";
 
 /// The starts of the paths that are left out: call APIs with `.proto` files, the web UI, routes between daemons, and
 /// debugging aids.
-const UNDESCRIBED: [&str; 18] = [
+const UNDESCRIBED: [&str; 19] = [
     "/__processes__",
+    "/access/",
     "/agents",
     "/api/",
     "/dns-sources",

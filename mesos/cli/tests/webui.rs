@@ -189,7 +189,7 @@ fn cross_site_requests_cannot_change_state() {
     assert_eq!(post(&[("Origin", "http://evil.example")]), 403);
     assert_eq!(post(&[("Sec-Fetch-Site", "cross-site")]), 403);
     // These requests pass the origin check and fail only because the framework does not exist.
-    assert_eq!(post(&[("Origin", "http://test")]), 400);
+    assert_eq!(post(&[("Origin", "http://localhost")]), 400);
     assert_eq!(post(&[]), 400);
     // GET requests: a cross-site image load with TLS, one without TLS, and a URL typed by the user.
     let toggle = |headers: &[(&str, &str)]| {

@@ -113,7 +113,7 @@ fn failing_health_check_fails_the_rollout() {
 fn security_check_reports_an_open_job_server() {
     let cluster = Cluster::separate(0, &[], &[]);
     let (shell, port) = (Shell::of(&cluster), mesos_testing::free_port());
-    let _server = serve(&shell, port, "");
+    let _server = serve(&shell, port, " --profile=open");
     let report = shell.exits(&format!("security check --json --job-server 127.0.0.1:{port}"), 1).stdout;
     let report: serde_json::Value = serde_json::from_str(&report).unwrap();
     let findings = report["findings"].as_array().unwrap().iter();
@@ -138,7 +138,10 @@ fn security_check_accepts_the_job_server_of_a_local_cluster() {
     let cluster = Cluster::local(1);
     let report =
         Shell::of(&cluster).exits(&format!("security check --json --job-server {}", cluster.master()), 1);
-    assert!(report.stdout.contains(r#""id":"tls""#), "{report:?}");
+    assert!(
+        report.stdout.contains(r#""id":"privileges""#) && !report.stdout.contains(r#""id":"tls""#),
+        "{report:?}"
+    );
 }
 
 #[test]

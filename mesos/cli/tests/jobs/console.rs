@@ -94,7 +94,7 @@ fn completion_offers_the_names_of_jobs() {
     assert!(shell.output("completion zsh").contains(":_mesos_jobs'"));
     let report = shell.output("doctor --work-dir .");
     assert!(report.contains("job servers: 1") && !report.contains("security-"), "{report}");
-    assert!(shell.exits("doctor --strict --work-dir .", 1).stdout.contains("security-tls"));
+    assert!(shell.exits("doctor --strict --work-dir .", 1).stdout.contains("security-privileges"));
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn default_server_is_shown_and_an_impostor_is_never_contacted() {
     let (scratch, master) = (Scratch::new(), format!("{ip}:{port}"));
     let shell = Shell { scratch: &scratch, master: &master };
     let start = |name, words: String| Daemon::spawn(&scratch, name, shell.command(&words));
-    let _master = start("master", format!("master --ip={ip} --port={port} --work_dir=master"));
+    let _master = start("master", format!("master --ip={ip} --port={port} --work_dir=master --profile=open"));
     let _server = start("server", format!("job serve --ip={ip} --work_dir=jobs"));
     until("the server", || std::net::TcpStream::connect((ip.as_str(), 5052)).ok());
     write(&shell, "web", &[SERVICE]);

@@ -58,7 +58,7 @@ fn explicit_flag_overrides_the_profile_with_a_warning_and_a_finding() {
 
 #[test]
 fn check_lists_what_is_open_without_the_profile_and_isolation() {
-    let mut cluster = Cluster::separate(1, &[], &["--launcher=posix"]);
+    let mut cluster = Cluster::separate(1, &["--profile=open"], &["--profile=open", "--launcher=posix"]);
     let checked =
         finish(mesos(&cluster.scratch).args(["security", "check", "--json", "--master", cluster.master()]));
     let report: Value = serde_json::from_str(&checked.stdout).unwrap();

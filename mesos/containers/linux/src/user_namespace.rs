@@ -70,6 +70,7 @@ pub fn check() -> io::Result<()> {
 pub fn enter() -> io::Result<Option<NoSubordinateIds>> {
     let (user, group) = (geteuid().as_raw(), getegid().as_raw());
     let mapper = Mapper::start(user, group);
+    mesos_os::keep_recognizing_root();
     unshare(CloneFlags::CLONE_NEWUSER)?;
     let mapped = mapper.and_then(Mapper::write_maps);
     if fs::read("/proc/self/gid_map")?.is_empty() {

@@ -16,7 +16,10 @@ use nix::sys::stat::{UtimensatFlags, utimensat};
 use nix::sys::time::TimeSpec;
 use nix::unistd::{User, geteuid};
 
-pub use peer::{LocalPeer, is_in_container, mark_container, owner_credential_directories, owns_every_daemon};
+pub use peer::{
+    LocalPeer, is_in_container, keep_recognizing_root, mark_container, owner_credential_directories,
+    owns_every_daemon,
+};
 pub use process_list::ProcessList;
 
 use crate::Space;

@@ -17,7 +17,8 @@ use super::{Seat, blocking, gate_of};
 use crate::flags::AccessFlags;
 use crate::security::sync::Shared;
 
-/// The child of the masters' node in ZooKeeper whose data names the founder.
+/// The child of the replicas' node in ZooKeeper whose data names the founder. Clients such as pymesos take any other
+/// child of the masters' node for a master.
 const FOUNDER_NODE: &str = "authority";
 /// The child at which the replicas of the registry register.
 const REPLICAS_NODE: &str = "log_replicas";
@@ -158,7 +159,7 @@ async fn is_first(node: &Node, seat: &Seat) -> io::Result<bool> {
             "security: the cluster at {url} exists already, so this master creates no authority and admits only its \
              own machine: restart it with --join and a token from 'mesos security token master', or with --profile=open \
              if the cluster is open; if all earlier masters are lost, delete {} in ZooKeeper",
-            url.child(FOUNDER_NODE).path()
+            founder_node(url).path()
         );
         if !states.contains(&None) || is_established {
             break;
@@ -206,6 +207,10 @@ async fn is_new(node: &Node, master: SocketAddr) -> Option<bool> {
     }
 }
 
+fn founder_node(url: &ZooKeeperUrl) -> ZooKeeperUrl {
+    url.child(REPLICAS_NODE).child(FOUNDER_NODE)
+}
+
 /// Returns whether this master is the one that ZooKeeper names as the founder.
 async fn claim(node: &Node, seat: &Seat) -> io::Result<bool> {
     let Some((url, timeout)) = &seat.zk else { return Ok(true) };
@@ -216,7 +221,7 @@ async fn claim(node: &Node, seat: &Seat) -> io::Result<bool> {
         }
         std::fs::read_to_string(path)
     });
-    let (own, group) = (own.await?, Group::start(node, url.child(FOUNDER_NODE), *timeout));
+    let (own, group) = (own.await?, Group::start(node, founder_node(url), *timeout));
     let founder = group.name(own.clone()).await;
     let _ = group.leave().await;
     Ok(founder.map_err(io::Error::other)? == own)

@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 pub use cgroups::{is_in_container, mark_container};
 use nix::unistd::{Group, Uid, User, geteuid, getgrouplist};
+pub use table::keep_recognizing_root;
 
 use crate::Place;
 

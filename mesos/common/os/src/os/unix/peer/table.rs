@@ -1,9 +1,10 @@
 //! Looks up a TCP socket in the kernel's table.
 
 use std::net::{IpAddr, SocketAddr, TcpListener};
-use std::os::fd::AsRawFd;
+use std::os::fd::{AsRawFd, OwnedFd};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use nix::libc;
 use nix::sys::socket::{AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, recv, send, socket};
@@ -20,6 +21,9 @@ const STATE: usize = 1;
 const USER: usize = 64;
 const INODE: usize = 68;
 const MESSAGE_BYTES: usize = 72;
+
+/// The kernel reports users with the IDs that they have in the user namespace where a channel was opened.
+static OUTER_CHANNEL: OnceLock<Option<Mutex<OwnedFd>>> = OnceLock::new();
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Socket {
@@ -45,7 +49,10 @@ pub(super) fn find_beside(process: &Path, address: SocketAddr, peer: Option<Sock
 /// Returns the socket at `address` that is connected to `peer`, or that listens if there is no peer.
 pub(super) fn find(address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
     let found = if has_diagnostics() {
-        ask_kernel(address, peer)
+        ask_kernel(address, peer).map(|socket| match is_of_outer_root(socket, address, peer) {
+            true => Socket { user: 0, ..socket },
+            false => socket,
+        })
     } else {
         read_proc(Path::new("/proc"), address, peer)
     };
@@ -67,9 +74,27 @@ fn has_diagnostics() -> bool {
     HAS.load(Ordering::Relaxed)
 }
 
+/// Lets this process recognize the sockets of root after it has entered a user namespace, where root has no ID.
+pub fn keep_recognizing_root() {
+    OUTER_CHANNEL.get_or_init(|| open_channel().map(Mutex::new));
+}
+
+fn is_of_outer_root(socket: Socket, address: SocketAddr, peer: Option<SocketAddr>) -> bool {
+    let Some(Some(channel)) = OUTER_CHANNEL.get() else { return false };
+    let outer = ask(&channel.lock().unwrap_or_else(PoisonError::into_inner), address, peer);
+    outer.is_some_and(|outer| outer.inode == socket.inode && outer.user == 0)
+}
+
+fn open_channel() -> Option<OwnedFd> {
+    socket(AddressFamily::Netlink, SockType::Datagram, SockFlag::SOCK_CLOEXEC, SockProtocol::NetlinkSockDiag)
+        .ok()
+}
+
 fn ask_kernel(address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
-    let (kind, flags) = (SockType::Datagram, SockFlag::SOCK_CLOEXEC);
-    let channel = socket(AddressFamily::Netlink, kind, flags, SockProtocol::NetlinkSockDiag).ok()?;
+    ask(&open_channel()?, address, peer)
+}
+
+fn ask(channel: &OwnedFd, address: SocketAddr, peer: Option<SocketAddr>) -> Option<Socket> {
     send(channel.as_raw_fd(), &request(address, peer), MsgFlags::empty()).ok()?;
     let mut buffer = [0; 1024];
     let length = recv(channel.as_raw_fd(), &mut buffer, MsgFlags::MSG_DONTWAIT).ok()?;
