@@ -3,6 +3,7 @@
 mod actors;
 #[cfg(feature = "http")]
 mod http;
+mod layers;
 #[cfg(feature = "remote")]
 mod order;
 #[cfg(feature = "remote")]

@@ -38,6 +38,8 @@ pub(crate) struct Identity {
     pub(crate) tokens: Option<Arc<Reloading<JwtAuthenticator>>>,
     /// The containers that have sent v0 messages, which carry no token.
     pub(crate) senders: Senders,
+    /// The agent's gate, unless its flags decide whom it admits.
+    pub(crate) gate: Option<Arc<Gate>>,
 }
 
 /// Configures a node to host an agent.
@@ -103,7 +105,7 @@ pub(crate) fn guard(
         of_executors
             .guard(node, RealmConfig { realm: EXECUTOR, flag, authenticators: "", needs, roles: &[] })?;
     }
-    Ok(Identity { credential, tokens: made, senders: Senders::default() })
+    Ok(Identity { credential, tokens: made, senders: Senders::default(), gate: gate.cloned() })
 }
 
 /// Returns the file with the key that the agent has made for its executors' tokens, and makes it at the first call.

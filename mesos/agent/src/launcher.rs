@@ -1,10 +1,11 @@
 //! Who launches a container: its users are authorized, and its secrets are resolved, for that principal.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use mesos_access::{Action, Subject, users};
 use mesos_api::oci::ProcessOptions;
-use mesos_api::v1::FrameworkInfo;
+use mesos_api::v1::{FrameworkInfo, Volume, container_info};
 use mesos_containerizer_api::{ContainerClass, ContainerConfig, UserPolicy};
 use mesos_modules::Requester;
 use mesos_workload::{Executor, Framework, Workload};
@@ -20,6 +21,24 @@ pub(crate) struct Launcher {
     framework: Option<FrameworkInfo>,
     role: Option<String>,
     agent_id: String,
+}
+
+/// Closes the other ways to root's access: setuid programs, the Docker engine, and host paths that nobody has listed.
+fn confine(setup: &Setup, config: &mut ContainerConfig) -> Result<(), String> {
+    config.no_new_privileges = true;
+    let Some(container) = &config.container else { return Ok(()) };
+    let is_of_host = |volume: &Volume| match &volume.source {
+        Some(source) => source.host_path.is_some(),
+        None => volume.host_path.as_ref().is_some_and(|path| Path::new(path).is_absolute()),
+    };
+    let what = if container.r#type() == container_info::Type::Docker {
+        "a Docker container"
+    } else if setup.flags.allowed_host_paths == "/" && container.volumes.iter().any(is_of_host) {
+        "a host path, unless --allowed_host_paths lists it,"
+    } else {
+        return Ok(());
+    };
+    Err(format!("{what} needs the permission to run as root"))
 }
 
 impl Launcher {
@@ -55,6 +74,9 @@ impl Launcher {
         config: &mut ContainerConfig,
         user: Option<String>,
     ) -> Result<(), String> {
+        if self.is_limited_member(setup).await {
+            confine(setup, config)?;
+        }
         if config.class == ContainerClass::Debug && !setup.flags.use_image_user {
             // It matters only if the target runs as a user of its image.
             let policy = self.user_policy(setup, &self.subject_or_framework()).await;
@@ -72,6 +94,14 @@ impl Launcher {
         requester.user = Some(user.unwrap_or_else(mesos_os::user_name));
         requester.framework_id = self.framework.as_ref().and_then(|it| it.id.clone()).map(|id| id.value);
         secrets.resolve_for(&requester, &mut config.command, config.container.as_mut()).await
+    }
+
+    /// Returns whether the launcher is a member of a closed cluster that may not run as root.
+    async fn is_limited_member(&self, setup: &Setup) -> bool {
+        setup.identity.gate.as_ref().is_some_and(|gate| gate.is_closed())
+            && self.subject.principal.is_some()
+            && !self.subject.is_owner()
+            && self.check_user(setup, "root").await.is_err()
     }
 
     /// Without authentication, an executor's requests have no principal.

@@ -111,7 +111,9 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::LogLevels(args) => log_levels::log_levels(args).await?,
         Command::CsiPlugin(args) => crate::os::csi_plugin(args).await?,
         Command::Version(args) => version::version(args).await?,
-        Command::Resolve(args) => output::line(&args.master.address(args.timeout).await?.to_string())?,
+        Command::Resolve(args) => {
+            output::line(&crate::leader::resolve(&args.master, args.timeout).await?.to_string())?
+        }
         Command::Api(Api::Descriptors) => api::descriptors()?,
         Command::Api(Api::Protos { directory }) => api::protos(&directory)?,
         Command::Api(Api::Openapi { daemon }) => api::openapi(daemon)?,

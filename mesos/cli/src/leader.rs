@@ -57,6 +57,16 @@ impl Leader {
     }
 }
 
+/// Returns the address of the leader. A single address is returned as it is.
+pub(crate) async fn resolve(masters: &Leader, timeout: Duration) -> anyhow::Result<Address> {
+    let address = masters.address(timeout).await?;
+    if !matches!(masters, Leader::AnyOf(_)) {
+        return Ok(address);
+    }
+    let leader = Api::new("master", " (--master)", address, timeout).leader().await?;
+    leader.url("").parse().map_err(anyhow::Error::msg)
+}
+
 /// Returns the master that responds first. If none does, returns the first, whose request then shows the cause.
 async fn first_healthy(all: &[Address], timeout: Duration) -> Address {
     let probes = all.iter().map(|address| {

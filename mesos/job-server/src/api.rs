@@ -193,7 +193,7 @@ impl Api {
         actions: &'static [Action],
         read: impl Fn(&Scheduler, Permission<'_>, Time) -> Result<T, Error> + Clone + Send + Sync + 'static,
     ) -> Result<Result<T, Rejection>, Response> {
-        let permissions = Permissions::of(&self.authorizer, request, actions).await?;
+        let permissions = Permissions::of(self.server.node(), &self.authorizer, request, actions).await?;
         let attempt = |test: crate::permissions::Test| {
             let read = read.clone();
             self.server.read(move |jobs, now| read(jobs, &test, now))
@@ -338,7 +338,7 @@ impl Api {
     }
 
     async fn change(self, request: &Request, name: String, change: Change, action: &str) -> Outcome {
-        let permissions = Permissions::of(&self.authorizer, request, CHANGE).await?;
+        let permissions = Permissions::of(self.server.node(), &self.authorizer, request, CHANGE).await?;
         let audit = Audit::new(request, "CHANGE_JOB", format!("job {name}: {action}"));
         let author = request.principal.as_ref().and_then(|principal| principal.value.clone());
         let attempt = |test| self.server.change_by(author.clone(), name.clone(), change.clone(), test);
@@ -367,7 +367,7 @@ impl Api {
     }
 
     async fn backup(self, request: Request) -> Outcome {
-        let permissions = Permissions::of(&self.authorizer, &request, CHANGE).await?;
+        let permissions = Permissions::of(self.server.node(), &self.authorizer, &request, CHANGE).await?;
         let audit = Audit::new(&request, "BACK_UP_JOBS", "all jobs".to_owned());
         let copied = async {
             match permissions.run(|test| self.server.backup(test)).await? {

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures::future::try_join_all;
-use libprocess::FutureError;
 use libprocess::http::{Request, Response};
+use libprocess::{FutureError, Node};
 use mesos_access::{Action, Object, Subject};
 use mesos_api::v1::FrameworkInfo;
 use mesos_auth::{Approvers, Authorizer, subject_of};
-use mesos_job_api::spec::Access;
+use mesos_daemon::security::gate::Gate;
+use mesos_job_api::spec::{Access, Source};
 use mesos_job_api::{ErrorCode, Spec};
 use mesos_jobs::Error;
 use parking_lot::Mutex;
@@ -29,6 +30,8 @@ pub(crate) struct Permissions {
     subject: Subject,
     actions: &'static [Action],
     decisions: Decisions,
+    /// Whether a job with a host path needs the permission to run as root, as for a member of a closed cluster.
+    limits_host_paths: bool,
 }
 
 #[derive(Clone)]
@@ -54,6 +57,7 @@ fn object((action, name): &Question) -> Object {
 
 impl Permissions {
     pub(crate) async fn of(
+        node: &Node,
         authorizer: &Arc<dyn Authorizer>,
         request: &Request,
         actions: &'static [Action],
@@ -65,7 +69,10 @@ impl Permissions {
                 Approvers::ask(&**authorizer, &subject, actions).await.map_err(authorizer_failed)?,
             ),
         };
-        Ok(Self { authorizer: Arc::clone(authorizer), subject, actions, decisions })
+        let limits_host_paths = subject.principal.is_some()
+            && actions.contains(&Action::RunTask)
+            && Gate::of(node).is_some_and(|gate| gate.is_closed());
+        Ok(Self { authorizer: Arc::clone(authorizer), subject, actions, decisions, limits_host_paths })
     }
 
     /// Runs a request on the model, which cannot wait for an authorizer. If it raises open questions, it has had no
@@ -79,7 +86,7 @@ impl Permissions {
     {
         loop {
             let permissions = self.clone();
-            let outcome = attempt(Box::new(move |spec| permissions.missing(&spec.access()).is_empty())).await;
+            let outcome = attempt(Box::new(move |spec| permissions.allows_job(spec))).await;
             if !self.decide_open_questions().await.map_err(authorizer_failed)? {
                 return Ok(outcome.map_err(|rejection| self.explain(rejection)));
             }
@@ -109,6 +116,13 @@ impl Permissions {
         }
     }
 
+    fn allows_job(&self, spec: &Spec) -> bool {
+        let has_host_path = || spec.volumes.iter().any(|it| matches!(it.source, Source::HostPath { .. }));
+        self.missing(&spec.access()).is_empty()
+            && (!(self.limits_host_paths && has_host_path())
+                || self.allows((Action::RunTask, "root".to_owned())))
+    }
+
     /// Returns the names of the ACLs that deny a job.
     fn missing(&self, access: &Access) -> Vec<&'static str> {
         let denying_acl = |action: Action| {
@@ -133,7 +147,10 @@ impl Permissions {
     fn explain(&self, rejection: Rejection) -> Rejection {
         match rejection {
             Rejection::Invalid(Error::Forbidden { subject, access }) => {
-                let missing = self.missing(&access).join(" and ");
+                let missing = match self.missing(&access).join(" and ") {
+                    none if none.is_empty() => "run_tasks for root, which a 'host_path' needs".to_owned(),
+                    missing => missing,
+                };
                 let subject = format!("{subject}: the principal lacks {missing}; see 'mesos security can'");
                 Rejection::Invalid(Error::Forbidden { subject, access })
             }

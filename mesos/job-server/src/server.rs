@@ -72,6 +72,10 @@ pub struct Server {
 }
 
 impl Server {
+    pub(crate) fn node(&self) -> &Node {
+        self.pid.node()
+    }
+
     /// Starts a server, with its API under `/jobs` on the node's port.
     ///
     /// # Errors

@@ -200,6 +200,7 @@ fn restored_authority_learns_a_later_removal_from_an_agent() {
         succeed(home, &["login", &security(&cluster.scratch, &master, &["token", "operator", name])]);
     }
     until("the agent to know her", || agent_knows_ann().then_some(()));
+    let unused = security(&cluster.scratch, &master, &["token", "operator", "eve"]);
     succeed(
         &cluster.scratch,
         &["backup", "save", "copy", "--only=registry", "--with-authority", "--master", &master],
@@ -216,6 +217,7 @@ fn restored_authority_learns_a_later_removal_from_an_agent() {
     until("the removal", || (run(&ann, &["agents"]).code != Some(0)).then_some(()));
     assert!(!security(scratch, &master, &["list"]).contains("ann"));
     succeed(&bob, &["agents"]);
+    assert_ne!(run(&Scratch::new(), &["login", &unused]).code, Some(0));
 }
 
 #[test]
@@ -236,7 +238,9 @@ fn later_operator_runs_containers_only_as_nobody() {
         let refused = run(&home, &[&launch[..], &["--user=root", "true"]].concat());
         refused.stderr.contains("Not authorized to run as user 'root'").then_some(())
     });
-    let id = succeed(&home, &[&launch[..], &["test $(id -u) = 65534"]].concat());
+    fail(&home, &[&launch[..], &["--volume=/etc:etc", "true"]].concat(), "permission to run as root");
+    let is_confined = "test $(id -u) = 65534 && grep -q 'NoNewPrivs:.1' /proc/self/status";
+    let id = succeed(&home, &[&launch[..], &[is_confined]].concat());
     succeed(&home, &["containers", "wait", "--agent", cluster.agent(0), &id]);
 }
 

@@ -90,6 +90,8 @@ pub struct ContainerConfig {
     pub stand_in: Option<String>,
     /// Whether the restrictions on capabilities, system calls, host paths and the image's user are lifted.
     pub privileged: bool,
+    /// Whether no program can give its processes more privileges, whatever the isolators are.
+    pub no_new_privileges: bool,
     /// The users that the image's `USER` may select. `None` allows all.
     pub image_users: Option<UserPolicy>,
     /// The user that was asked for, if the host lacks it. `user` then only owns the container, and a process with

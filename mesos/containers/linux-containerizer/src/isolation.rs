@@ -292,7 +292,11 @@ impl Isolation {
             let what = format!("network '{name}': this agent has no CNI networks; set --{flag}");
             return Err(ContainerError::Unsupported { id, what });
         }
-        let mut info = LaunchInfo { umask: crate::umask::of_tasks(), ..LaunchInfo::default() };
+        let mut info = LaunchInfo {
+            umask: crate::umask::of_tasks(),
+            no_new_privileges: launch.config.no_new_privileges,
+            ..LaunchInfo::default()
+        };
         let inherited = self.inherited(launch).map_err(isolator_error(launch.subject, "filesystem/linux"))?;
         for &(name, ref isolator) in inherited.into_iter().chain(self.of(launch.subject)) {
             if launch.config.privileged && RESTRICTIONS.contains(&name) {

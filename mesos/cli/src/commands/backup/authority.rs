@@ -51,7 +51,12 @@ pub(super) fn restore(backup: &Path, work_dir: &Path) -> Result<Option<PathBuf>>
     let staging = tempfile::Builder::new().prefix(".restore-").tempdir_in(parent)?;
     let copy = staging.path().join(DIRECTORY);
     copy_tree(&backup.join(DIRECTORY), &copy, work_dir)?;
-    Authority::open(&copy).context("the copy is damaged")?;
+    let mut authority = Authority::open(&copy).context("the copy is damaged")?;
+    // Any of them may have been used or withdrawn since.
+    for pending in authority.invitations()? {
+        authority.withdraw(&pending.id)?;
+    }
+    drop(authority);
     let replaced = if target.exists() { Some(move_aside(&target)?) } else { None };
     fs::rename(copy, &target)?;
     stout::fs::sync_dir(parent)?;
