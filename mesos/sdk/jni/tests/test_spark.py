@@ -46,7 +46,8 @@ class Spark(ClusterTest):
         ]:
             subprocess.run(["ip", *command.split()], check=True)
         master = self.master("--ip=0.0.0.0", f"--advertise_ip={here}", f"--trusted_networks={there}")
-        self.agent(master.address, LIBPROCESS_IP=here)
+        for _ in range(2):
+            self.agent(master.address, LIBPROCESS_IP=here)
         settings = [f"--conf=spark.{it}" for it in [*SETTINGS, f"driver.host={there}"]]
         submit = [SPARK / "bin/spark-submit", f"--master=mesos://{here}:{master.port}", *settings]
         command = ["nsenter", "--net=/run/netns/spark-driver", *submit, TESTS / "spark_job.py", "run"]
