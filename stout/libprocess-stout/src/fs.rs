@@ -1,6 +1,9 @@
 //! Crash-safe file operations.
 //!
-//! Every error keeps its [`io::ErrorKind`], and its message names the operation and the path.
+//! Every error keeps its [`io::ErrorKind`], and its message names the operation and the path. On a full disk,
+//! the operations that write draw on a [`reserve`].
+
+pub mod reserve;
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
@@ -8,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::os;
+use reserve::Reserve;
 
 /// Atomically replaces a file's contents. After a crash the file has either the old or the new contents, and
 /// on success the new contents are durable.
@@ -22,18 +26,31 @@ use crate::os;
 /// revert them.
 pub fn write_atomic(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
     let path = path.as_ref();
-    let (temporary, file) = create_temporary(path)?;
-    write_and_rename(file, &temporary, path, bytes).inspect_err(|_| {
-        // Report the original error, not a cleanup failure.
-        let _ = fs::remove_file(&temporary);
-    })?;
+    let length = bytes.len() as u64;
+    let write = |(temporary, file): (PathBuf, File)| write_and_rename(file, &temporary, path, bytes);
+    match create_temporary(path).and_then(write) {
+        Err(error) if reserve::is_full(&error) => {
+            let (reserve, temporary) = (Reserve::of(path).ok_or(error)?, temporary_path(path)?);
+            match reserve.take_file(&temporary, length) {
+                Some(spare) => write((temporary, spare)),
+                None => reserve::retry(path, length, || create_temporary(path).and_then(write)),
+            }
+        }
+        written => written,
+    }?;
     sync_parent(path)
 }
 
+/// Removes the temporary file if it fails.
 fn write_and_rename(mut file: File, temporary: &Path, path: &Path, bytes: &[u8]) -> io::Result<()> {
-    file.write_all(bytes).and_then(|()| file.sync_all()).map_err(with_context("write", temporary))?;
+    let written = file.write_all(bytes).and_then(|()| file.sync_all());
     drop(file);
-    replace(temporary, path)
+    written.map_err(with_context("write", temporary)).and_then(|()| replace(temporary, path)).inspect_err(
+        |_| {
+            // Report the original error, not a cleanup failure.
+            let _ = fs::remove_file(temporary);
+        },
+    )
 }
 
 /// Renames `from` to `to`, which is atomically replaced if it exists. On Windows, waits up to two seconds for other
@@ -43,7 +60,7 @@ fn write_and_rename(mut file: File, temporary: &Path, path: &Path, bytes: &[u8])
 ///
 /// Returns an error if the file cannot be renamed.
 pub fn replace(from: &Path, to: &Path) -> io::Result<()> {
-    os::rename(from, to).map_err(with_context("replace", to))
+    reserve::retry(to, 0, || os::rename(from, to)).map_err(with_context("replace", to))
 }
 
 /// Creates a temporary file next to `path`. Retries if the name is taken, because a crashed process with the
@@ -70,18 +87,27 @@ fn temporary_path(path: &Path) -> io::Result<PathBuf> {
     Ok(path.with_file_name(temporary))
 }
 
-/// Appends bytes to a file, creating it if necessary, and syncs them to disk.
+/// Appends bytes to a file, creating it if necessary, and syncs them to disk. The file must have one writer at
+/// a time.
 ///
 /// # Errors
 ///
-/// Returns an error if the file cannot be created or written. Some of the bytes may have been written, so
-/// readers must be able to detect a torn final record.
+/// Returns an error if the file cannot be created or written. A partial write is undone if the disk allows it.
+/// A crash can leave one too, so readers must be able to detect a torn final record.
 pub fn append(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
     let path = path.as_ref();
     let existed = path.exists();
-    let mut file =
-        OpenOptions::new().append(true).create(true).open(path).map_err(with_context("open", path))?;
-    file.write_all(bytes).and_then(|()| file.sync_all()).map_err(with_context("append to", path))?;
+    let append_or_undo = || {
+        let mut file = OpenOptions::new().append(true).create(true).open(path)?;
+        let length = file.metadata()?.len();
+        file.write_all(bytes).and_then(|()| file.sync_data()).or_else(|error| {
+            // Windows cannot truncate through a handle that appends.
+            let undone = OpenOptions::new().write(true).open(path).and_then(|file| file.set_len(length));
+            // Another attempt would follow the partial write, so the error must not pass for a full disk.
+            undone.map_err(io::Error::other).and(Err(error))
+        })
+    };
+    reserve::extend(path, bytes.len() as u64, append_or_undo).map_err(with_context("append to", path))?;
     if existed { Ok(()) } else { sync_parent(path) }
 }
 
@@ -140,7 +166,13 @@ pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
     if let Some(parent) = path.parent().filter(|parent| !parent.is_empty()) {
         create_dir_durable(parent)?;
     }
-    match fs::create_dir(path) {
+    let create = || match fs::create_dir(path) {
+        Err(error) if reserve::is_full(&error) => {
+            if Reserve::of(path).is_some_and(|it| it.take_directory(path)) { Ok(()) } else { Err(error) }
+        }
+        created => created,
+    };
+    match reserve::retry(path, 0, create) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists && path.is_dir() => Ok(()),
         Err(error) => Err(with_context("create directory", path)(error)),
         Ok(()) => sync_parent(path),

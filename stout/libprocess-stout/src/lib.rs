@@ -4,7 +4,8 @@
 //! - [`Bytes`] and [`duration`] parse and format values such as `32MB` and `1.5hrs`.
 //! - [`Time`] is a timestamp that tests can control, and [`Backoff`] computes retry delays.
 //! - [`interval`] stores sets of integers as ranges, and [`Version`] compares semantic versions.
-//! - [`fs`] writes files atomically and durably, and [`path`] has the naming rules of Unix and Windows.
+//! - [`fs`] writes files atomically and durably, also on a full disk, and [`path`] has the naming rules of Unix
+//!   and Windows.
 //! - [`proc`] lists and signals processes, and [`lower_priority`] lowers a thread's scheduling priority.
 //! - [`recordio`] frames a byte stream as length-prefixed records.
 //! - [`mod@flags`] parses command-line flags declared as struct fields.

@@ -1,5 +1,6 @@
 //! Platform-specific code.
 
+pub(crate) mod space;
 #[cfg(unix)]
 mod unix;
 #[cfg(unix)]
