@@ -120,6 +120,16 @@ impl Volume {
         Ok(Self { record })
     }
 
+    /// Returns the state of a volume whose record was lost, so that any step may have been taken. Publishing
+    /// then repeats every step, and teardown undoes every step.
+    #[must_use]
+    pub fn with_unknown_steps(mut self, boot_id: &str) -> Self {
+        self.record.set_state(State::ControllerPublish);
+        // A system without boot IDs needs the same sign.
+        self.record.boot_id = if boot_id.is_empty() { "unknown" } else { boot_id }.to_owned();
+        self
+    }
+
     /// Returns the record to checkpoint.
     #[must_use]
     pub fn record(&self) -> &VolumeState {
@@ -189,8 +199,10 @@ impl Volume {
             (Goal::Published, Created | ControllerPublish | Unknown) => Some(Action::ControllerPublish),
             (Goal::Published, NodeReady | NodeStage) => Some(Action::NodeStage),
             (Goal::Published, VolReady | NodePublish) => Some(Action::NodePublish),
-            // The volume was staged or published before a reboot.
-            (Goal::Created, NodeReady) if !self.record.boot_id.is_empty() => Some(Action::NodeUnpublish),
+            // The volume was staged or published before a reboot, or its record was lost.
+            (Goal::Created, NodeReady | ControllerPublish) if !self.record.boot_id.is_empty() => {
+                Some(Action::NodeUnpublish)
+            }
             // An interrupted teardown step is completed before the volume is set up again.
             (_, NodeUnpublish | Published | NodePublish) => Some(Action::NodeUnpublish),
             (_, NodeUnstage | VolReady | NodeStage) => Some(Action::NodeUnstage),
@@ -301,6 +313,17 @@ mod tests {
         let mut other = Volume::recover(published.record().clone(), "later").unwrap();
         let all = [Action::NodeUnpublish, Action::NodeUnstage, Action::ControllerUnpublish];
         assert_eq!(walk(&mut other, Goal::Created, ALL), all);
+    }
+
+    #[test]
+    fn volume_with_unknown_steps_repeats_or_undoes_all_of_them() {
+        for boot_id in ["boot", ""] {
+            let unknown = || volume().with_unknown_steps(boot_id);
+            let up = [Action::ControllerPublish, Action::NodeStage, Action::NodePublish];
+            assert_eq!(walk(&mut unknown(), Goal::Published, ALL), up);
+            let down = [Action::NodeUnpublish, Action::NodeUnstage, Action::ControllerUnpublish];
+            assert_eq!(walk(&mut unknown(), Goal::Created, ALL), down);
+        }
     }
 
     proptest! {

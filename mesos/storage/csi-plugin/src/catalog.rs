@@ -6,9 +6,11 @@ use libprocess_grpc::Status;
 use mesos_api::csi::v1;
 use uuid::Uuid;
 
+use crate::damage::Damage;
 use crate::options::Backing;
 use crate::record::{Capability, Snapshot, Source, Volume};
 use crate::request::{self, Range};
+use crate::store::Kind;
 
 /// The default volume size: 1 GiB.
 const SIZE: i64 = 1 << 30;
@@ -21,6 +23,8 @@ const IMAGE_MIN: i64 = 1 << 20;
 pub(crate) struct Catalog {
     pub(crate) volumes: BTreeMap<String, Volume>,
     pub(crate) snapshots: BTreeMap<String, Snapshot>,
+    /// Those that exist, but whose records cannot be read, by kind and ID.
+    pub(crate) damaged: BTreeMap<(Kind, String), Damage>,
     /// The last serial number assigned.
     pub(crate) serial: u64,
 }
@@ -83,15 +87,25 @@ pub(crate) fn backing_for(
 }
 
 impl Catalog {
-    /// Returns the volume, or `NOT_FOUND`.
+    /// Fails if a volume or snapshot is damaged. Call this before concluding that it does not exist.
+    pub(crate) fn check(&self, kind: Kind, id: &str) -> Result<(), Status> {
+        self.damaged.get(&(kind, id.to_owned())).map_or(Ok(()), |damage| Err(damage.status()))
+    }
+
+    /// Returns the volume, or `NOT_FOUND` or its damage.
     pub(crate) fn volume(&mut self, id: &str) -> Result<&mut Volume, Status> {
+        self.check(Kind::Volumes, id)?;
         self.volumes.get_mut(id).ok_or_else(|| Status::not_found(format!("volume '{id}' not found")))
     }
 
     /// Returns the combined size of all volumes and snapshots, in bytes.
     pub(crate) fn used(&self) -> i64 {
         let volumes = self.volumes.values().map(|volume| volume.capacity);
-        volumes.chain(self.snapshots.values().map(|snapshot| snapshot.size)).fold(0, i64::saturating_add)
+        let snapshots = self.snapshots.values().map(|snapshot| snapshot.size);
+        volumes
+            .chain(snapshots)
+            .chain(self.damaged.values().map(|damage| damage.size))
+            .fold(0, i64::saturating_add)
     }
 
     pub(crate) fn next_serial(&mut self) -> u64 {
@@ -128,11 +142,13 @@ impl Catalog {
     ) -> Result<Volume, Status> {
         let source = match &wanted.source {
             None => None,
-            Some(Source::Snapshot(id)) => match self.snapshots.get(id) {
-                Some(snapshot) => Some((snapshot.backing, snapshot.size, snapshot.fs_type.clone())),
-                None => return Err(Status::not_found(format!("snapshot '{id}' not found"))),
-            },
-            Some(Source::Volume(id)) => match self.volumes.get(id) {
+            Some(Source::Snapshot(id)) => {
+                match self.check(Kind::Snapshots, id).map(|()| self.snapshots.get(id))? {
+                    Some(snapshot) => Some((snapshot.backing, snapshot.size, snapshot.fs_type.clone())),
+                    None => return Err(Status::not_found(format!("snapshot '{id}' not found"))),
+                }
+            }
+            Some(Source::Volume(id)) => match self.check(Kind::Volumes, id).map(|()| self.volumes.get(id))? {
                 Some(volume) => Some((volume.backing, volume.capacity, volume.fs_type.clone())),
                 None => return Err(Status::not_found(format!("source volume '{id}' not found"))),
             },

@@ -25,6 +25,7 @@ use crate::options::{Backing, PublishBy};
 use crate::plugin::Local;
 use crate::record::{Attached, Capability, Snapshot, Source, Volume};
 use crate::request::{self, Range};
+use crate::store::Kind;
 
 /// The optional controller capabilities that this plugin supports.
 const CAPABILITIES: [Rpc; 11] = [
@@ -85,13 +86,15 @@ impl Controller for Local {
     async fn delete_volume(&self, request: DeleteVolumeRequest) -> Result<DeleteVolumeResponse, Status> {
         request::required("volume_id", &request.volume_id)?;
         self.work(move |_, catalog, store| {
+            // A damaged volume may be in use.
+            catalog.check(Kind::Volumes, &request.volume_id)?;
             let Some(volume) = catalog.volumes.get(&request.volume_id) else {
                 return Ok(DeleteVolumeResponse {});
             };
             if volume.is_in_use() {
                 return Err(Status::failed_precondition(format!("volume '{}' is in use", volume.id)));
             }
-            store.remove_volume(&volume.id)?;
+            store.remove(Kind::Volumes, &volume.id)?;
             catalog.volumes.remove(&request.volume_id);
             Ok(DeleteVolumeResponse {})
         })
@@ -137,6 +140,7 @@ impl Controller for Local {
     ) -> Result<ControllerUnpublishVolumeResponse, Status> {
         request::required("volume_id", &request.volume_id)?;
         self.work(move |local, catalog, store| {
+            catalog.check(Kind::Volumes, &request.volume_id)?;
             // An empty node ID means all nodes. Volumes are never published to other nodes.
             let is_here = request.node_id.is_empty() || request.node_id == local.options.node_id;
             if let Some(volume) = catalog.volumes.get_mut(&request.volume_id).filter(|_| is_here) {
@@ -187,15 +191,18 @@ impl Controller for Local {
     async fn list_volumes(&self, request: ListVolumesRequest) -> Result<ListVolumesResponse, Status> {
         self.work(move |local, catalog, _| {
             let (max, token, last) = (request.max_entries, &request.starting_token, catalog.serial);
-            let (volumes, next_token) =
-                page(catalog.volumes.values(), |volume: &&Volume| volume.serial, last, max, token)?;
-            let entry = |volume: &Volume| {
-                let node = volume.attached.as_ref().map(|_| local.options.node_id.clone());
-                let status =
-                    VolumeStatus { published_node_ids: node.into_iter().collect(), volume_condition: None };
-                Entry { volume: Some(volume.write(local.topology())), status: Some(status) }
+            let entry = |volume, is_attached: bool| {
+                let published_node_ids = Vec::from_iter(is_attached.then(|| local.options.node_id.clone()));
+                let status = VolumeStatus { published_node_ids, volume_condition: None };
+                Entry { volume: Some(volume), status: Some(status) }
             };
-            Ok(ListVolumesResponse { entries: volumes.into_iter().map(entry).collect(), next_token })
+            let intact = catalog.volumes.values();
+            let intact =
+                intact.map(|it| (it.serial, entry(it.write(local.topology()), it.attached.is_some())));
+            let damaged = catalog.damaged.iter().filter(|((kind, _), _)| *kind == Kind::Volumes);
+            let damaged = damaged.map(|(_, it)| (it.serial, entry(it.write(local.topology()), false)));
+            let (volumes, next_token) = page(intact.chain(damaged), |(serial, _)| *serial, last, max, token)?;
+            Ok(ListVolumesResponse { entries: volumes.into_iter().map(|(_, it)| it).collect(), next_token })
         })
         .await
     }
@@ -271,9 +278,11 @@ impl Controller for Local {
     ) -> Result<DeleteSnapshotResponse, Status> {
         request::required("snapshot_id", &request.snapshot_id)?;
         self.work(move |_, catalog, store| {
-            if catalog.snapshots.contains_key(&request.snapshot_id) {
-                store.remove_snapshot(&request.snapshot_id)?;
-                catalog.snapshots.remove(&request.snapshot_id);
+            let id = request.snapshot_id;
+            if catalog.snapshots.contains_key(&id) || catalog.check(Kind::Snapshots, &id).is_err() {
+                store.remove(Kind::Snapshots, &id)?;
+                catalog.snapshots.remove(&id);
+                catalog.damaged.remove(&(Kind::Snapshots, id));
             }
             Ok(DeleteSnapshotResponse {})
         })
@@ -283,6 +292,7 @@ impl Controller for Local {
     async fn list_snapshots(&self, request: ListSnapshotsRequest) -> Result<ListSnapshotsResponse, Status> {
         self.work(move |_, catalog, _| {
             let (max, token, last) = (request.max_entries, &request.starting_token, catalog.serial);
+            catalog.check(Kind::Snapshots, &request.snapshot_id)?;
             let is = |asked: &str, it: &str| asked.is_empty() || asked == it;
             let asked = catalog.snapshots.values().filter(|snapshot| {
                 is(&request.snapshot_id, &snapshot.id) && is(&request.source_volume_id, &snapshot.volume)

@@ -45,7 +45,9 @@ mod catalog;
 mod commands;
 mod controller;
 mod copy;
+mod damage;
 mod identity;
+mod item;
 mod mounts;
 mod node;
 mod options;
@@ -55,6 +57,7 @@ mod request;
 mod store;
 mod usage;
 
+pub use damage::Damage;
 pub use options::{Backing, Options, PublishBy};
 pub use plugin::{LocalPlugin, StartError};
 pub use store::LoadError;

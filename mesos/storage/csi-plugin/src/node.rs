@@ -33,7 +33,7 @@ const FILE_SYSTEM: &str = "ext4";
 
 /// The placeholder file system type of an image that has been used as a block device and may contain
 /// anything.
-const UNKNOWN: &str = "unknown";
+pub(crate) const UNKNOWN: &str = "unknown";
 
 #[mesos_csi::async_trait]
 impl Node for Local {

@@ -13,14 +13,20 @@ use mesos_csi::service::{ControllerServer, IdentityServer, NodeServer};
 use tracing::info;
 
 use crate::catalog::Catalog;
+use crate::damage::Damage;
 use crate::options::Options;
 use crate::store::{LoadError, Store, failed};
 
 /// A handle to a running plugin. Dropping it does not stop the plugin.
-#[derive(Debug)]
 pub struct LocalPlugin {
     server: Server,
-    lock: Arc<File>,
+    local: Local,
+}
+
+impl std::fmt::Debug for LocalPlugin {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("LocalPlugin").field("server", &self.server).finish_non_exhaustive()
+    }
 }
 
 /// An error from starting the plugin.
@@ -49,7 +55,7 @@ pub(crate) struct Local {
     /// The lock serializes calls, so that no call observes a partly created volume.
     catalog: Mutex<Catalog>,
     /// The lock on the root directory, held as long as any service is running.
-    _lock: Arc<File>,
+    lock: Arc<File>,
 }
 
 impl LocalPlugin {
@@ -77,21 +83,30 @@ impl LocalPlugin {
             "serving volumes"
         );
         let (options, catalog) = (Arc::new(options), Mutex::new(catalog));
-        let local = Local { options, node: node.clone(), store, catalog, _lock: Arc::clone(&lock) };
+        let local = Local { options, node: node.clone(), store, catalog, lock };
         let server = Server::builder()
             .add_service(IdentityServer::new(local.clone()))
             .add_service(ControllerServer::new(local.clone()))
-            .add_service(NodeServer::new(local))
+            .add_service(NodeServer::new(local.clone()))
             .bind_unix(socket, node)
             .await?;
-        Ok(Self { server, lock })
+        Ok(Self { server, local })
+    }
+
+    /// Returns the volumes and snapshots that are set aside because their records cannot be read.
+    pub fn damaged(&self) -> impl Future<Output = Vec<Damage>> + Send + use<> {
+        let local = self.local.clone();
+        async move {
+            let damaged = local.work(|_, catalog, _| Ok(catalog.damaged.values().cloned().collect()));
+            damaged.await.unwrap_or_default()
+        }
     }
 
     /// Stops the plugin after the calls in flight have finished. Volumes are left unchanged and stay mounted.
     pub async fn stop(self) {
         self.server.shutdown().await;
         // If unlocking fails, the lock is released when the process exits.
-        let _ = self.lock.unlock();
+        let _ = self.local.lock.unlock();
     }
 }
 
@@ -105,7 +120,10 @@ impl Local {
         let shutting_down = |_| Status::unavailable("the plugin is shutting down");
         let mut catalog = self.catalog.lock().await.map_err(shutting_down)?;
         let local = self.clone();
-        let done = self.node.run_blocking(move || work(&local, &mut catalog, &local.store));
+        let done = self.node.run_blocking(move || {
+            local.store.reload_damaged(&mut catalog);
+            work(&local, &mut catalog, &local.store)
+        });
         done.await.map_err(shutting_down)?
     }
 

@@ -180,11 +180,16 @@ impl Volume {
         v1::Volume {
             capacity_bytes: self.capacity,
             volume_id: self.id.clone(),
-            volume_context: [("backing".to_owned(), self.backing.to_string())].into(),
+            volume_context: context(self.backing),
             content_source: self.source.as_ref().map(Source::write),
             accessible_topology: vec![topology],
         }
     }
+}
+
+/// Returns the CSI context of a volume.
+pub(crate) fn context(backing: Backing) -> BTreeMap<String, String> {
+    [("backing".to_owned(), backing.to_string())].into()
 }
 
 impl Snapshot {

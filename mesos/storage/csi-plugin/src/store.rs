@@ -1,6 +1,5 @@
 //! On-disk storage of volumes and snapshots.
 
-use std::ffi::OsStr;
 use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -10,18 +9,15 @@ use libprocess_grpc::Status;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tracing::warn;
-use uuid::Uuid;
 
 use crate::catalog::Catalog;
 use crate::copy::Original;
+use crate::damage::Damage;
+use crate::item::{Found, Item};
 use crate::options::Backing;
 use crate::record::{Snapshot, Volume};
 
-/// The size limit for a record, in bytes.
-const RECORD_MAX: u64 = 1 << 20;
-
-/// The on-disk store, in which each volume and snapshot has a directory with a record. A directory without a
-/// record was being created or deleted when the plugin exited, and is removed at the next start.
+/// The on-disk store, in which each volume and snapshot is an [`Item`].
 #[derive(Debug, Clone)]
 pub(crate) struct Store {
     root: PathBuf,
@@ -34,7 +30,7 @@ pub enum LoadError {
     /// Another plugin holds the lock.
     #[error("the directory is in use by another plugin: stop that plugin or choose another directory")]
     InUse,
-    /// This path could not be read or decoded.
+    /// This path could not be read.
     #[error("{}", .0.display())]
     Read(PathBuf, #[source] io::Error),
     /// The node shut down.
@@ -43,8 +39,8 @@ pub enum LoadError {
 }
 
 /// The subdirectory of the root that an item is stored in.
-#[derive(Debug, Clone, Copy)]
-enum Kind {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Kind {
     Volumes,
     Snapshots,
 }
@@ -54,6 +50,13 @@ impl Kind {
         match self {
             Self::Volumes => "volumes",
             Self::Snapshots => "snapshots",
+        }
+    }
+
+    fn singular(self) -> &'static str {
+        match self {
+            Self::Volumes => "volume",
+            Self::Snapshots => "snapshot",
         }
     }
 }
@@ -88,77 +91,106 @@ impl Store {
         }
     }
 
-    /// Loads all volume and snapshot records.
+    fn item(&self, kind: Kind, id: &str) -> Item {
+        Item(self.directory(kind, id))
+    }
+
+    /// Loads all volumes and snapshots.
     pub(crate) fn load(&self) -> Result<Catalog, LoadError> {
         let mut catalog = Catalog::default();
-        for volume in self.read::<Volume>(Kind::Volumes)? {
-            catalog.serial = catalog.serial.max(volume.serial);
-            catalog.volumes.insert(volume.id.clone(), volume);
+        let mut damaged = Vec::new();
+        for kind in [Kind::Volumes, Kind::Snapshots] {
+            let directory = self.root.join(kind.name());
+            let to_error = |error| LoadError::Read(directory.clone(), error);
+            fs::create_dir_all(&directory).map_err(to_error)?;
+            for entry in fs::read_dir(&directory).map_err(to_error)? {
+                let Ok(id) = entry.map_err(to_error)?.file_name().into_string() else { continue };
+                if let Err(cause) = self.load_item(kind, &id, &mut catalog) {
+                    damaged.push((kind, id, cause));
+                }
+            }
         }
-        for snapshot in self.read::<Snapshot>(Kind::Snapshots)? {
-            catalog.serial = catalog.serial.max(snapshot.serial);
-            catalog.snapshots.insert(snapshot.id.clone(), snapshot);
+        for (kind, id, cause) in damaged {
+            let damage = self.describe_damage(kind, &id, &cause, catalog.next_serial());
+            warn!("{}", damage.message);
+            catalog.damaged.insert((kind, id), damage);
         }
         Ok(catalog)
     }
 
-    fn read<T: DeserializeOwned>(&self, kind: Kind) -> Result<Vec<T>, LoadError> {
-        let directory = self.root.join(kind.name());
-        let to_error = |path: &Path, error| LoadError::Read(path.to_owned(), error);
-        fs::create_dir_all(&directory).map_err(|error| to_error(&directory, error))?;
-        let mut records = Vec::new();
-        for entry in fs::read_dir(&directory).map_err(|error| to_error(&directory, error))? {
-            let path = entry.map_err(|error| to_error(&directory, error))?.path();
-            let record = path.join("record.json");
-            // An error from the existence check must not be mistaken for a missing record.
-            if !record.try_exists().map_err(|error| to_error(&record, error))? {
-                // Other programs, such as the agent and Docker, also use a directory named `volumes`.
-                if path.file_name().and_then(OsStr::to_str).is_none_or(|name| Uuid::try_parse(name).is_err())
-                {
-                    warn!(path = %path.display(), "ignoring entry that was not created by this plugin");
-                    continue;
+    /// Takes back the damaged items whose records have been restored, and forgets those that were removed.
+    pub(crate) fn reload_damaged(&self, catalog: &mut Catalog) {
+        let mut damaged = std::mem::take(&mut catalog.damaged);
+        damaged.retain(|(kind, id), _| self.load_item(*kind, id, catalog).is_err());
+        catalog.damaged = damaged;
+    }
+
+    /// Adds an item to the catalog if it exists. Fails if it is damaged.
+    fn load_item(&self, kind: Kind, id: &str, catalog: &mut Catalog) -> io::Result<()> {
+        let item = self.item(kind, id);
+        match kind {
+            Kind::Volumes => {
+                if let Some(volume) = resolve(&item, |copy| self.update_from_image(copy))? {
+                    catalog.serial = catalog.serial.max(volume.serial);
+                    catalog.volumes.insert(volume.id.clone(), volume);
                 }
-                warn!(path = %path.display(), "removing incomplete volume or snapshot that has no record");
-                if let Err(error) = stout::fs::remove_dir(&path) {
-                    warn!(path = %path.display(), %error, "failed to remove incomplete volume or snapshot");
-                }
-                continue;
             }
-            let text = stout::fs::read_text(&record, RECORD_MAX).map_err(|error| to_error(&record, error))?;
-            records.push(serde_json::from_str(&text).map_err(|error| to_error(&record, error.into()))?);
+            Kind::Snapshots => {
+                if let Some(snapshot) = resolve::<Snapshot>(&item, |_| {})? {
+                    catalog.serial = catalog.serial.max(snapshot.serial);
+                    catalog.snapshots.insert(snapshot.id.clone(), snapshot);
+                }
+            }
         }
-        Ok(records)
+        Ok(())
+    }
+
+    /// Keeps a copy that has missed a change from causing an image to be truncated or formatted.
+    fn update_from_image(&self, copy: &mut Volume) {
+        if copy.backing == Backing::Image {
+            copy.capacity = copy.capacity.max(length_of(&self.content(copy)));
+            copy.fs_type.get_or_insert_with(|| crate::node::UNKNOWN.to_owned());
+        }
+    }
+
+    fn describe_damage(&self, kind: Kind, id: &str, cause: &io::Error, serial: u64) -> Damage {
+        let directory = self.directory(kind, id);
+        let is_image = directory.join(name_of(Backing::Image)).exists();
+        let backing = if is_image { Backing::Image } else { Backing::Directory };
+        let data = directory.join(name_of(backing));
+        let size = match backing {
+            Backing::Image => length_of(&data),
+            Backing::Directory => crate::usage::sum(&data).map_or(0, |(bytes, _)| bytes),
+        };
+        let message = format!(
+            "the record of {} '{id}' is damaged ({cause}); its data is kept in '{}': restore the record from a \
+             backup, or save the data and remove '{}'",
+            kind.singular(),
+            data.display(),
+            directory.display()
+        );
+        Damage { id: id.to_owned(), directory, message, serial, backing, size }
     }
 
     /// Writes a volume's record.
     pub(crate) fn save(&self, volume: &Volume) -> Result<(), Status> {
-        self.write(Kind::Volumes, &volume.id, volume)
-    }
-
-    fn write(&self, kind: Kind, id: &str, record: &impl Serialize) -> Result<(), Status> {
-        let path = self.directory(kind, id).join("record.json");
-        let text = serde_json::to_vec_pretty(record).map_err(|error| Status::internal(error.to_string()))?;
-        stout::fs::write_atomic(&path, &text).map_err(|error| failed("write", &path, &error))
+        let item = self.item(Kind::Volumes, &volume.id);
+        item.save(volume).map_err(|error| failed("write", &item.record(), &error))
     }
 
     /// Creates a volume, either empty or as a copy of `source`.
     pub(crate) fn create_volume(&self, volume: &Volume, source: Option<Original>) -> Result<(), Status> {
-        let path = self.content(volume);
-        let made = self.fill(&path, volume.backing, source).and_then(|()| {
-            if volume.backing == Backing::Image {
-                self.set_size(volume)?;
-            }
-            self.save(volume)
-        });
-        made.inspect_err(|_| self.discard(Kind::Volumes, &volume.id))
+        create(&self.item(Kind::Volumes, &volume.id), volume, || {
+            self.fill(&self.content(volume), volume.backing, source)?;
+            if volume.backing == Backing::Image { self.set_size(volume) } else { Ok(()) }
+        })
     }
 
     /// Creates a snapshot by copying the volume's current content.
     pub(crate) fn create_snapshot(&self, snapshot: &Snapshot, volume: &Volume) -> Result<(), Status> {
-        let path = self.directory(Kind::Snapshots, &snapshot.id).join(name_of(volume.backing));
-        let made = self.fill(&path, volume.backing, Some(self.original(volume)?));
-        let made = made.and_then(|()| self.write(Kind::Snapshots, &snapshot.id, snapshot));
-        made.inspect_err(|_| self.discard(Kind::Snapshots, &snapshot.id))
+        let item = self.item(Kind::Snapshots, &snapshot.id);
+        let path = item.0.join(name_of(volume.backing));
+        create(&item, snapshot, || self.fill(&path, volume.backing, Some(self.original(volume)?)))
     }
 
     /// Returns a volume's content, for copying.
@@ -172,8 +204,6 @@ impl Store {
     }
 
     fn fill(&self, path: &Path, backing: Backing, source: Option<Original>) -> Result<(), Status> {
-        let parent = path.parent().unwrap_or(path);
-        stout::fs::create_dir_durable(parent).map_err(|error| failed("create", parent, &error))?;
         if let Some(source) = source {
             return source.copy_to(path, self.freeze_timeout);
         }
@@ -196,30 +226,45 @@ impl Store {
         sized.map_err(|error| failed("resize", &path, &error))
     }
 
-    /// Permanently deletes a volume.
-    pub(crate) fn remove_volume(&self, id: &str) -> Result<(), Status> {
-        self.remove(Kind::Volumes, id)
+    /// Permanently deletes a volume or snapshot.
+    pub(crate) fn remove(&self, kind: Kind, id: &str) -> Result<(), Status> {
+        let item = self.item(kind, id);
+        item.remove().map_err(|error| failed("remove", &item.0, &error))
     }
+}
 
-    /// Permanently deletes a snapshot.
-    pub(crate) fn remove_snapshot(&self, id: &str) -> Result<(), Status> {
-        self.remove(Kind::Snapshots, id)
-    }
-
-    /// Removes the record first, so that any remaining data is cleaned up by the next start at the latest.
-    fn remove(&self, kind: Kind, id: &str) -> Result<(), Status> {
-        let path = self.directory(kind, id).join("record.json");
-        stout::fs::remove_file(&path).map_err(|error| failed("remove", &path, &error))?;
-        let directory = self.directory(kind, id);
-        stout::fs::remove_dir(&directory).map_err(|error| failed("remove", &directory, &error))
-    }
-
-    fn discard(&self, kind: Kind, id: &str) {
-        let path = self.directory(kind, id);
-        if let Err(error) = stout::fs::remove_dir(&path) {
-            warn!(path = %path.display(), %error, "failed to remove the data of a volume or snapshot");
+/// Returns an item's record if the item exists. A copy passes through `correct` and becomes the record.
+fn resolve<T: Serialize + DeserializeOwned>(
+    item: &Item,
+    correct: impl FnOnce(&mut T),
+) -> io::Result<Option<T>> {
+    match item.load() {
+        Found::Intact(record) => Ok(Some(record)),
+        Found::Copy(mut record) => {
+            correct(&mut record);
+            if let Err(error) = item.save(&record) {
+                warn!(%error, "failed to restore a record; using its copy");
+            }
+            Ok(Some(record))
         }
+        Found::Damaged(cause) => Err(cause),
+        Found::Nothing => Ok(None),
     }
+}
+
+/// Creates an item whose data `fill` writes.
+fn create(
+    item: &Item,
+    record: &impl Serialize,
+    fill: impl FnOnce() -> Result<(), Status>,
+) -> Result<(), Status> {
+    let to_status = |error| failed("create", &item.0, &error);
+    let filled = item.begin(record).map_err(to_status).and_then(|()| fill());
+    filled.and_then(|()| item.commit().map_err(to_status)).inspect_err(|_| item.discard())
+}
+
+fn length_of(image: &Path) -> i64 {
+    fs::metadata(image).map_or(0, |found| i64::try_from(found.len()).unwrap_or(i64::MAX))
 }
 
 fn name_of(backing: Backing) -> &'static str {

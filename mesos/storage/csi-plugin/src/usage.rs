@@ -46,7 +46,7 @@ pub(crate) fn of_directory(path: &Path, capacity: i64) -> Result<Vec<VolumeUsage
 
 /// Returns the disk usage in bytes and the number of files under a directory. Tolerates concurrent creation
 /// and deletion of files.
-fn sum(root: &Path) -> io::Result<(i64, i64)> {
+pub(crate) fn sum(root: &Path) -> io::Result<(i64, i64)> {
     let (mut bytes, mut files) = (0_i64, 0_i64);
     let mut directories: Vec<PathBuf> = vec![root.to_owned()];
     while let Some(directory) = directories.pop() {

@@ -77,7 +77,7 @@ impl fmt::Debug for VolumesOptions {
 /// Operations on the same volume are serialized, and operations on different volumes run concurrently. Each
 /// step is checkpointed before it is taken, so an agent that was killed resumes where it stopped. A volume
 /// has no record before its first step, so its creator must [register](Self::register) it again after a
-/// restart. Clones share the same state.
+/// restart. If a record is damaged, the steps are repeated, which CSI allows. Clones share the same state.
 #[derive(Debug, Clone)]
 pub struct Volumes {
     options: VolumesOptions,
@@ -165,7 +165,7 @@ impl Volumes {
     ///
     /// # Errors
     ///
-    /// Fails if a state record cannot be read.
+    /// Fails if the state records cannot be listed.
     pub async fn start(node: &Node, options: VolumesOptions) -> Result<Self, VolumesError> {
         Self::recover(node, options, Extras::default()).await
     }
@@ -175,7 +175,7 @@ impl Volumes {
     ///
     /// # Errors
     ///
-    /// Fails if a state record cannot be read.
+    /// Fails if the state records cannot be listed.
     pub async fn start_with(
         node: &Node,
         options: VolumesOptions,
@@ -188,9 +188,9 @@ impl Volumes {
     async fn recover(node: &Node, options: VolumesOptions, extras: Extras) -> Result<Self, VolumesError> {
         let (layout, boot_id) = (options.layout.clone(), options.boot_id.clone());
         let read = node.run_blocking(move || layout.read(&boot_id)).await.map_err(|_| VolumesError::Ended)?;
-        let volumes = read.map_err(|error| VolumesError::Disk(chain(&error)))?;
-        info!(volumes = volumes.len(), plugin = %options.capabilities.name, "recovered CSI volumes");
-        let pid = node.spawn(VolumesProcess::new(volumes));
+        let records = read.map_err(|error| VolumesError::Disk(chain(&error)))?;
+        info!(volumes = records.intact.len(), plugin = %options.capabilities.name, "recovered CSI volumes");
+        let pid = node.spawn(VolumesProcess::new(records, options.boot_id.clone()));
         Ok(Self { options, extras: Arc::new(extras), pid })
     }
 
@@ -250,6 +250,13 @@ impl Volumes {
         let id = id.to_owned();
         let entry = self.ask(move |process| process.find(&id)).await?;
         entry.unwrap_or_else(|| Mutex::new(None)).lock().await.map_err(|_| VolumesError::Ended)
+    }
+
+    /// Like [`lock`](Self::lock), but a volume whose record was lost counts as registered.
+    async fn lock_for_teardown(&self, id: &str) -> Result<MutexGuard<Option<Volume>>, VolumesError> {
+        let lost = id.to_owned();
+        self.ask(move |process| process.add_for_teardown(lost)).await?;
+        self.lock(id).await
     }
 
     async fn secrets(&self) -> Result<Secrets, VolumesError> {

@@ -19,7 +19,7 @@ use stout::error::chain;
 use tokio::sync::watch;
 
 use crate::files::ReadError;
-use crate::{Containers, StorageHost};
+use crate::{Containers, Damage, StorageHost};
 use plugin::ExternalPlugin;
 use request::Request;
 
@@ -58,6 +58,8 @@ enum LoadError {
     #[error(transparent)]
     Read(#[from] ReadError),
     #[error(transparent)]
+    Damaged(#[from] Damage),
+    #[error(transparent)]
     Interrupted(#[from] FutureError),
 }
 
@@ -69,6 +71,8 @@ pub struct ExternalVolumes {
     work_dir: PathBuf,
     /// The plugins, by type.
     plugins: Mutex<BTreeMap<String, Arc<ExternalPlugin>>>,
+    /// The checkpoints that kept plugins from being added in the last scan.
+    damaged: watch::Sender<Vec<Damage>>,
     /// The publish requests in flight.
     publishing: Arc<std::sync::Mutex<Vec<Weak<Request>>>>,
     lifecycle: watch::Sender<Lifecycle>,
@@ -79,17 +83,19 @@ impl ExternalVolumes {
     ///
     /// # Errors
     ///
-    /// Returns a message that names the invalid file and field.
+    /// Returns a message that names the invalid file and field. A [damaged](Self::damaged) checkpoint is no error.
     pub async fn load(node: &Node, directory: &Path, work_dir: &Path) -> Result<Self, String> {
         let this = Self {
             node: node.clone(),
             directory: directory.to_owned(),
             work_dir: work_dir.to_owned(),
             plugins: Mutex::new(BTreeMap::new()),
+            damaged: watch::Sender::default(),
             publishing: Arc::default(),
             lifecycle: watch::Sender::new(Lifecycle::Loaded),
         };
-        match this.scan().await.map_err(|error| chain(&error))?.first() {
+        let problems = this.scan().await.map_err(|error| chain(&error))?;
+        match problems.iter().find(|problem| !matches!(problem, LoadError::Damaged(_))) {
             Some(problem) => Err(chain(problem)),
             None => Ok(this),
         }
@@ -119,7 +125,24 @@ impl ExternalVolumes {
                 }
             }
         }
+        let damaged = problems.iter().filter_map(|problem| match problem {
+            LoadError::Damaged(damage) => Some(damage.clone()),
+            _ => None,
+        });
+        self.damaged.send_replace(damaged.collect());
         Ok(problems)
+    }
+
+    /// Returns the records that keep plugins from running. A plugin whose checkpoint has been restored is added.
+    pub async fn damaged(&self) -> Vec<Damage> {
+        let has_damage = !self.damaged.borrow().is_empty();
+        if has_damage {
+            // After a failure, the last result still holds.
+            let _ = self.scan().await;
+        }
+        let mut damaged = self.damaged.borrow().clone();
+        damaged.extend(self.all().await.values().filter_map(|plugin| plugin.damage()));
+        damaged
     }
 
     async fn all(&self) -> BTreeMap<String, Arc<ExternalPlugin>> {

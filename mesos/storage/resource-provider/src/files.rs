@@ -16,6 +16,11 @@ impl ReadError {
     pub(crate) fn new(path: &Path, source: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         Self { path: path.to_owned(), source: source.into() }
     }
+
+    /// Returns whether the content is at fault, so that reading it again cannot help.
+    pub(crate) fn is_invalid(&self) -> bool {
+        !self.source.is::<io::Error>()
+    }
 }
 
 /// Reads a JSON file, or returns `None` if it does not exist.

@@ -9,6 +9,7 @@ use mesos_api::ext::v1::volumes_claimed_message::Denial;
 use mesos_api::ext::v1::{StorageError, VolumeClaim, VolumeOwner};
 use mesos_csi::Frozen;
 
+use crate::Damage;
 use crate::services::StartError;
 
 /// The services that an agent gives its storage providers and external volumes.
@@ -26,6 +27,9 @@ pub trait StorageHost: Send + Sync + 'static {
         Future::ready(Frozen::nothing())
     }
 }
+
+/// The file that holds the ID of an owner.
+const OWNER: &str = "owner";
 
 /// The backend name of a storage system that no other agent can reach.
 pub(crate) const LOCAL_BACKEND: &str = "local";
@@ -51,15 +55,20 @@ impl Claimant {
         backend: &str,
         host: Option<Arc<dyn StorageHost>>,
     ) -> Result<Self, StartError> {
-        let directory = directory.to_owned();
+        let (path, directory) = (directory.join(OWNER), directory.to_owned());
         let id = node.run_blocking(move || owner_id(&directory)).await?.map_err(StartError::OwnerId)?;
+        let host = host.filter(|_| backend != LOCAL_BACKEND);
+        if host.is_some() && (id.is_empty() || !id.bytes().all(|byte| byte.is_ascii_graphic())) {
+            let remedy = "remove it to claim the volumes as a new owner; their data is kept";
+            return Err(Damage::new(&path, &io::Error::other("it holds no ID"), remedy).into());
+        }
         let owner = VolumeOwner {
             id,
             backend: backend.to_owned(),
             name: Some(name.to_owned()),
             ..VolumeOwner::default()
         };
-        Ok(Self { host: host.filter(|_| backend != LOCAL_BACKEND), owner })
+        Ok(Self { host, owner })
     }
 
     /// See [`StorageHost::claim`].
@@ -74,7 +83,7 @@ impl Claimant {
 }
 
 fn owner_id(directory: &Path) -> io::Result<String> {
-    let path = directory.join("owner");
+    let path = directory.join(OWNER);
     if let Some(id) = stout::fs::read_if_exists(&path)? {
         return Ok(String::from_utf8_lossy(&id).trim().to_owned());
     }

@@ -42,6 +42,7 @@
 #![forbid(unsafe_code)]
 
 mod containers;
+mod damage;
 mod driver;
 mod external;
 mod files;
@@ -55,6 +56,7 @@ mod services;
 pub mod storage;
 
 pub use containers::Containers;
+pub use damage::Damage;
 pub use driver::{Config, Driver, start};
 pub use external::{ExternalOptions, ExternalVolumes};
 pub use host::StorageHost;

@@ -50,6 +50,8 @@ pub(crate) enum StartError {
     Launch(String),
     #[error("failed to store the ID of a volume owner")]
     OwnerId(#[source] io::Error),
+    #[error(transparent)]
+    Damaged(#[from] crate::Damage),
     #[error("{SECRETS_VARIABLE}")]
     ReadSecrets(#[source] io::Error),
     /// The parser's error is discarded, because it may quote a secret.

@@ -39,7 +39,7 @@ use crate::driver::{self, Config};
 use crate::files::ReadError;
 use crate::host::{Claimant, storage_error};
 use crate::services::{PluginSpec, START_BACKOFF, Services, StartError};
-use crate::{Containers, DiskProfiles, Driver, StorageHost};
+use crate::{Containers, Damage, DiskProfiles, Driver, StorageHost};
 
 /// The type of this provider.
 pub const TYPE: &str = "org.apache.mesos.rp.local.storage";
@@ -89,6 +89,8 @@ struct Current {
     driver: Option<Driver<StorageProcess>>,
     /// The reason that the last run failed.
     error: Option<StorageError>,
+    /// Set while a record keeps the provider from running.
+    damage: Option<Damage>,
 }
 
 impl std::fmt::Debug for StorageApi {
@@ -100,13 +102,19 @@ impl std::fmt::Debug for StorageApi {
 impl StorageApi {
     /// Returns a handle for a provider that is not running.
     pub(crate) fn stopped(name: &str, error: Option<StorageError>) -> Self {
-        Self { name: name.to_owned(), current: watch::Sender::new(Current { driver: None, error }) }
+        Self { name: name.to_owned(), current: watch::Sender::new(Current { error, ..Current::default() }) }
     }
 
     /// Returns the name of the provider.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
+    }
+
+    /// Returns the record that keeps the provider from running, if there is one.
+    #[must_use]
+    pub fn damage(&self) -> Option<Damage> {
+        self.current.borrow().damage.clone()
     }
 
     /// Returns the provider's pools, volumes, snapshots and errors, without the volumes' users.
@@ -241,6 +249,8 @@ enum RunError {
     #[error(transparent)]
     Recover(#[from] ReadError),
     #[error(transparent)]
+    Damaged(#[from] Damage),
+    #[error(transparent)]
     Forget(#[from] std::io::Error),
     #[error(transparent)]
     Interrupted(#[from] FutureError),
@@ -265,16 +275,24 @@ impl Supervisor {
     async fn supervise(&self) {
         let (mut backoff, name) = (START_BACKOFF, &self.options.info.name);
         loop {
-            let reason = match Box::pin(self.run(backoff.current())).await {
+            let error = match Box::pin(self.run(backoff.current())).await {
                 Ok(reason) => {
                     info!(%name, reason, "restarting storage provider");
                     continue;
                 }
-                Err(error) => chain(&error),
+                Err(error) => error,
+            };
+            let reason = chain(&error);
+            let damage = match error {
+                RunError::Damaged(damage) | RunError::Start(StartError::Damaged(damage)) => Some(damage),
+                _ => None,
             };
             let wait = backoff.advance();
             warn!(%name, reason, ?wait, "storage provider failed; retrying");
-            self.current.send_modify(|current| current.error = Some(storage_error(&self.node, reason)));
+            self.current.send_modify(|current| {
+                current.error = Some(storage_error(&self.node, reason));
+                current.damage = damage;
+            });
             let _ = self.node.clock().sleep(wait).await;
         }
     }
@@ -330,7 +348,10 @@ impl Supervisor {
         config.token.clone_from(&options.token);
         let running =
             Running { volumes, driver: driver::start(node, config, process), current: &self.current };
-        self.current.send_modify(|current| current.driver = Some(running.driver.clone()));
+        self.current.send_modify(|current| {
+            current.driver = Some(running.driver.clone());
+            current.damage = None;
+        });
         tokio::select! {
             () = services.supervise() => return Ok("the plugin's capabilities changed"),
             () = self.forward_profiles(profiles, &running.driver) => {}

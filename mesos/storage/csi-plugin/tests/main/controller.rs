@@ -345,6 +345,7 @@ async fn restart_keeps_volumes_and_removes_incomplete_ones() {
     let volume = world.create("a").await;
     let half = world.path("volumes/volumes/8b0e5f3c-2f0a-4c55-9d4e-0f6a1b2c3d4e");
     std::fs::create_dir_all(half.join("data")).unwrap();
+    std::fs::write(half.join("tombstone"), "").unwrap();
     world.restart(|options| options.publish_by = PublishBy::Link).await;
     assert_eq!(world.create("a").await, volume);
     assert!(!half.exists());

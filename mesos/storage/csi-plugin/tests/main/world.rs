@@ -49,6 +49,10 @@ impl World {
         self.node.shutdown().await;
     }
 
+    pub(crate) async fn damaged(&self) -> Vec<mesos_csi_plugin::Damage> {
+        self.plugin.as_ref().unwrap().damaged().await
+    }
+
     pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.directory.path().join(name)
     }

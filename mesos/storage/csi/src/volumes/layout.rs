@@ -1,5 +1,7 @@
 //! The on-disk layout of volume state records and mount points.
 
+use std::collections::BTreeSet;
+use std::error::Error;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -7,6 +9,7 @@ use std::{fs, io};
 use mesos_api::csi::state::VolumeState;
 use mesos_storage::volume::Volume;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use tracing::warn;
 
 /// The characters that are percent-encoded in directory names.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
@@ -26,8 +29,6 @@ pub(super) enum DiskError {
     WriteState { id: String, path: PathBuf, source: io::Error },
     #[error("failed to remove the state of volume '{id}'")]
     RemoveState { id: String, source: io::Error },
-    #[error("{}", path.display())]
-    InvalidState { path: PathBuf, source: Box<dyn std::error::Error + Send + Sync> },
     #[error("failed to remove mount point '{}' left by the plugin", path.display())]
     RemoveMountPoint { path: PathBuf, source: io::Error },
     #[error("failed to move '{}' aside", path.display())]
@@ -36,6 +37,14 @@ pub(super) enum DiskError {
     NotMounted { problem: String },
     #[error(transparent)]
     Wipe(io::Error),
+}
+
+/// The volumes that have a directory for their record.
+#[derive(Debug, Default, PartialEq)]
+pub(super) struct Records {
+    pub(super) intact: Vec<(String, Volume)>,
+    /// The IDs of those whose record is missing or unreadable.
+    pub(super) lost: BTreeSet<String>,
 }
 
 /// The paths of a plugin's volume records and mount points, under `csi/TYPE/NAME` in the agent's work
@@ -132,23 +141,34 @@ impl Layout {
             .map_err(|source| DiskError::RemoveState { id: id.to_owned(), source })
     }
 
-    /// Reads all volume records. A directory without a record was left by a crash before the first step, and
-    /// is skipped.
-    pub(super) fn read(&self, boot_id: &str) -> Result<Vec<(String, Volume)>, DiskError> {
+    /// Returns whether any volume has been published and not deleted since. This function blocks.
+    #[must_use]
+    pub fn has_records(&self) -> bool {
+        encoded_ids(&self.root.join("volumes")).is_ok_and(|ids| !ids.is_empty())
+    }
+
+    /// Reads all volume records.
+    pub(super) fn read(&self, boot_id: &str) -> Result<Records, DiskError> {
         let directory = self.root.join("volumes");
         let to_error = |source| DiskError::Io { action: "read", path: directory.clone(), source };
-        let mut volumes = Vec::new();
+        let mut records = Records::default();
         for name in encoded_ids(&directory).map_err(to_error)? {
             let Ok(id) = percent_decode_str(&name).decode_utf8().map(|id| id.into_owned()) else { continue };
             let path = self.record(&id);
-            let Some(bytes) = stout::fs::read_if_exists(&path).map_err(to_error)? else { continue };
-            let invalid = |source| DiskError::InvalidState { path: path.clone(), source };
-            let record = mesos_api::protobuf::decode(&bytes).map_err(|error| invalid(error.into()))?;
-            let volume = Volume::recover(record, boot_id).map_err(|error| invalid(error.into()))?;
-            volumes.push((id, volume));
+            match read_record(&path, boot_id) {
+                Ok(volume) => records.intact.push((id, volume)),
+                Err(error) => {
+                    warn!(path = %path.display(), %error, "the state of a volume is lost; its steps will be repeated");
+                    records.lost.insert(id);
+                }
+            }
         }
-        Ok(volumes)
+        Ok(records)
     }
+}
+
+fn read_record(path: &Path, boot_id: &str) -> Result<Volume, Box<dyn Error>> {
+    Ok(Volume::recover(mesos_api::protobuf::decode(&fs::read(path)?)?, boot_id)?)
 }
 
 /// Returns the encoded IDs of the volumes that have a directory under this one.
@@ -219,7 +239,7 @@ mod tests {
         let (layout, id) = (Layout::new(directory.path()), "/".repeat(256));
         let volume = Volume::created(Default::default(), Default::default(), Default::default());
         layout.write(&id, volume.record()).unwrap();
-        assert_eq!(layout.read("boot").unwrap(), [(id, volume)]);
+        assert_eq!(layout.read("boot").unwrap().intact, [(id, volume)]);
         assert_eq!(Layout::directory_of(&"a".repeat(255)).components().count(), 1);
     }
 
@@ -227,15 +247,16 @@ mod tests {
     fn records_can_be_read_back_and_removed() {
         let directory = tempfile::tempdir().unwrap();
         let layout = Layout::new(directory.path());
-        assert_eq!(layout.read("boot").unwrap(), []);
+        assert_eq!(layout.read("boot").unwrap(), Records::default());
         let volume = Volume::created(Default::default(), Default::default(), Default::default());
         layout.write("a/b", volume.record()).unwrap();
-        assert_eq!(layout.read("boot").unwrap(), [("a/b".to_owned(), volume)]);
+        assert_eq!(layout.read("boot").unwrap().intact, [("a/b".to_owned(), volume)]);
         layout.write("bad", &VolumeState::default()).unwrap();
-        let error = stout::error::chain(&layout.read("boot").unwrap_err());
-        assert!(error.contains("bad/volume.state") && error.contains("unknown state"), "{error}");
+        let records = layout.read("boot").unwrap();
+        assert_eq!(records.intact.len(), 1);
+        assert_eq!(Vec::from_iter(records.lost), ["bad"]);
         layout.forget("bad").unwrap();
         layout.forget("a/b").unwrap();
-        assert_eq!(layout.read("boot").unwrap(), []);
+        assert_eq!(layout.read("boot").unwrap(), Records::default());
     }
 }

@@ -6,6 +6,8 @@ use libprocess::Process;
 use libprocess::sync::Mutex;
 use mesos_storage::volume::Volume;
 
+use super::layout::Records;
+
 /// A volume behind its lock. It is `None` if the volume was deleted while the caller waited.
 pub(super) type Entry = Mutex<Option<Volume>>;
 
@@ -13,6 +15,9 @@ pub(super) type Entry = Mutex<Option<Volume>>;
 #[derive(Debug)]
 pub(super) struct VolumesProcess {
     volumes: BTreeMap<String, Entry>,
+    /// The IDs of the volumes whose records were lost, until they are registered again.
+    lost: BTreeSet<String>,
+    boot_id: String,
     /// The IDs of the volumes that were most recently reported to exist.
     protected: BTreeSet<String>,
     /// The volumes that are or may be attached to this node, least recently published first.
@@ -22,10 +27,10 @@ pub(super) struct VolumesProcess {
 impl Process for VolumesProcess {}
 
 impl VolumesProcess {
-    pub(super) fn new(volumes: Vec<(String, Volume)>) -> Self {
+    pub(super) fn new(Records { intact: volumes, lost }: Records, boot_id: String) -> Self {
         let attached = volumes.iter().filter(|(_, it)| it.is_attached()).map(|(id, _)| id.clone()).collect();
         let volumes = volumes.into_iter().map(|(id, volume)| (id, Mutex::new(Some(volume)))).collect();
-        Self { volumes, protected: BTreeSet::new(), attached }
+        Self { volumes, lost, boot_id, protected: BTreeSet::new(), attached }
     }
 
     pub(super) fn protect(&mut self, ids: BTreeSet<String>) {
@@ -33,7 +38,7 @@ impl VolumesProcess {
     }
 
     pub(super) fn is_preexisting(&self, id: &str) -> bool {
-        self.protected.contains(id) || self.volumes.contains_key(id)
+        self.protected.contains(id) || self.volumes.contains_key(id) || self.lost.contains(id)
     }
 
     pub(super) fn ids(&self) -> Vec<String> {
@@ -46,7 +51,20 @@ impl VolumesProcess {
 
     /// Adds a volume. If the same volume is added concurrently, the first call wins.
     pub(super) fn add(&mut self, id: String, volume: Volume) {
+        let volume = if self.lost.remove(&id) {
+            self.attached.push(id.clone());
+            volume.with_unknown_steps(&self.boot_id)
+        } else {
+            volume
+        };
         self.volumes.entry(id).or_insert_with(|| Mutex::new(Some(volume)));
+    }
+
+    /// Adds a volume whose record was lost, if nobody has. Its teardown needs nothing but its ID.
+    pub(super) fn add_for_teardown(&mut self, id: String) {
+        if self.lost.contains(&id) {
+            self.add(id, Volume::created(Default::default(), BTreeMap::new(), BTreeMap::new()));
+        }
     }
 
     /// Counts a volume as attached, unless that would exceed the limit.

@@ -196,7 +196,7 @@ impl Volumes {
     /// Fails if a step fails.
     pub async fn delete(&self, id: &str, in_storage: bool) -> Result<(), VolumesError> {
         require(!in_storage || self.options.capabilities.create_delete_volume, "CREATE_DELETE_VOLUME")?;
-        let mut slot = self.lock(id).await?;
+        let mut slot = self.lock_for_teardown(id).await?;
         if let Some(volume) = slot.as_mut() {
             self.detach(id, volume).await?;
         }

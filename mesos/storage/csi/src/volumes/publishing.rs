@@ -125,7 +125,7 @@ impl Volumes {
     ///
     /// Fails if a step fails.
     pub async fn unpublish(&self, id: &str) -> Result<(), VolumesError> {
-        match self.lock(id).await?.as_mut() {
+        match self.lock_for_teardown(id).await?.as_mut() {
             Some(volume) => self.detach(id, volume).await,
             None => Ok(()),
         }

@@ -61,6 +61,34 @@ async fn restarted_agent_resumes_at_the_interrupted_step() {
     world.end().await;
 }
 
+#[tokio::test]
+async fn steps_of_a_volume_with_a_damaged_record_are_repeated() {
+    let world = World::new().await;
+    let mut volumes = world.volumes().await;
+    let volume = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
+    volumes.publish(&volume.id).await.unwrap();
+    let record = world.layout().root().join("volumes/id%20of%20a/volume.state");
+
+    volumes.stop();
+    std::fs::write(&record, "").unwrap();
+    volumes = world.volumes().await;
+    volumes.adopt(&volume, &mount(), &Default::default()).await.unwrap();
+    world.script.calls();
+    volumes.publish(&volume.id).await.unwrap();
+    assert_eq!(world.script.calls(), ["ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume"]);
+
+    volumes.stop();
+    std::fs::remove_file(&record).unwrap();
+    volumes = world.volumes().await;
+    world.script.calls();
+    volumes.delete(&volume.id, false).await.unwrap();
+    assert_eq!(
+        world.script.calls(),
+        ["NodeUnpublishVolume", "NodeUnstageVolume", "ControllerUnpublishVolume"]
+    );
+    world.end().await;
+}
+
 /// Simulates a lost response by repeating the request with the same name.
 #[tokio::test]
 async fn create_is_idempotent() {

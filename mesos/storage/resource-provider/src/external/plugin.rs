@@ -24,6 +24,7 @@ use tracing::{info, warn};
 
 use super::request::Request;
 use super::{ExternalOptions, Lifecycle, LoadError, config};
+use crate::Damage;
 use crate::files::read_json;
 use crate::host::{Claimant, NO_CLAIMS, storage_error};
 use crate::services::{PROBE_TIMEOUT, PluginSpec, START_BACKOFF, Services, StartError};
@@ -78,6 +79,8 @@ pub(super) struct ExternalPlugin {
 struct State {
     connection: Option<Connection>,
     last_error: Option<StorageError>,
+    /// Set while a record keeps the plugin from running.
+    damage: Option<Damage>,
 }
 
 /// A running plugin.
@@ -109,9 +112,8 @@ impl ExternalPlugin {
             layout =
                 layout.with_mounts(Path::new(root).join(&config.r#type).join(config.name()).join("mounts"));
         }
-        let path = layout.root().join(CHECKPOINT);
-        let stored =
-            node.run_blocking(move || read_json::<ExternalVolumes>(&path)).await??.unwrap_or_default();
+        let paths = layout.clone();
+        let stored = node.run_blocking(move || read_checkpoint(&paths)).await??;
         let stored: BTreeMap<_, _> =
             stored.volumes.into_iter().map(|it| (it.claim.volume_id.clone(), it)).collect();
         let unused: Vec<_> = stored
@@ -162,9 +164,16 @@ impl ExternalPlugin {
         loop {
             if let Err(error) = Box::pin(self.run(&spec, &options, backoff.current())).await {
                 self.report(format!("failed to start the plugin: {}", chain(&error)));
+                if let StartError::Damaged(damage) = error {
+                    self.state.send_modify(|state| state.damage = Some(damage));
+                }
                 let _ = self.node.clock().sleep(backoff.advance()).await;
             }
         }
+    }
+
+    pub(super) fn damage(&self) -> Option<Damage> {
+        self.state.borrow().damage.clone()
     }
 
     /// Runs the plugin until its capabilities change.
@@ -186,7 +195,10 @@ impl ExternalPlugin {
             table.lock().then(move |table| table.get(&id).is_some_and(|volume| !volume.containers.is_empty()))
         };
         let connection = Connection { volumes: services.start_volumes(features, is_in_use).await?, claimant };
-        self.state.send_modify(|state| state.connection = Some(connection.clone()));
+        self.state.send_modify(|state| {
+            state.connection = Some(connection.clone());
+            state.damage = None;
+        });
         let _connected = Connected(self);
         // The agent may have stopped before it could give up a claim.
         let restore_claims = async {
@@ -379,5 +391,51 @@ impl ExternalPlugin {
             last_error: state.last_error.clone(),
             ..StorageProvider::default()
         }
+    }
+}
+
+/// Reads a plugin's checkpoint. It is written before the first volume is published, and never removed. Without it,
+/// the agent would give up its claims on volumes that are in use. This function blocks.
+fn read_checkpoint(layout: &Layout) -> Result<ExternalVolumes, Damage> {
+    let path = layout.root().join(CHECKPOINT);
+    let remedy = "stop the tasks that use the plugin's volumes, detach those from this machine, and write {} to the \
+                  file; their data is kept";
+    match read_json(&path) {
+        Ok(None) if layout.has_records() => {
+            Err(Damage::new(&path, &std::io::Error::other("the file is missing"), remedy))
+        }
+        Ok(stored) => Ok(stored.unwrap_or_default()),
+        Err(error) => Err(Damage::new(&path, stout::error::root_cause(&error), remedy)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn plugin_waits_for_its_checkpoint_and_does_not_stop_the_agent() {
+        let (configs, work_dir) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let config =
+            r#"{"type":"nfs","endpoints":[{"csi_service":"NODE_SERVICE","endpoint":"unix:///none"}]}"#;
+        fs::write(configs.path().join("nfs.json"), config).unwrap();
+        let root = config::root(work_dir.path(), "nfs").unwrap();
+        fs::create_dir_all(root.join("volumes/photos")).unwrap();
+        let node = Node::builder().start().await.unwrap();
+        let volumes = crate::ExternalVolumes::load(&node, configs.path(), work_dir.path()).await.unwrap();
+        assert_eq!(volumes.damaged().await[0].path(), root.join(CHECKPOINT));
+
+        fs::write(root.join(CHECKPOINT), "").unwrap();
+        assert_eq!(volumes.damaged().await.len(), 1);
+        let refusal = volumes.release("container", "nfs", "photos").await.unwrap_err();
+        assert!(refusal.contains("is damaged"), "{refusal}");
+
+        fs::write(root.join(CHECKPOINT), "{}").unwrap();
+        assert_eq!(volumes.damaged().await, []);
+        assert_eq!(volumes.status().await.len(), 1);
+        volumes.stop();
+        node.shutdown().await;
     }
 }

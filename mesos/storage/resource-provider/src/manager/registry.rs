@@ -8,6 +8,7 @@ use libprocess::{FutureError, Node};
 use mesos_api::resource_provider::registry::{Registry as Record, ResourceProvider as Entry};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
 use stout::error::chain;
+use tracing::warn;
 
 use crate::files::{self, ReadError};
 
@@ -45,13 +46,10 @@ pub enum RemovalError {
 /// An error from reading or writing the registry.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum RegistryError {
-    /// The fix follows the cause, so the text includes the whole chain.
-    #[error("{}; remove the file to let the agent create a new one", chain(.0))]
-    Unreadable(ReadError),
     #[error("failed to write the resource provider registry")]
     Write(#[from] io::Error),
     #[error(transparent)]
-    LocalProviders(#[from] ReadError),
+    Read(#[from] ReadError),
     #[error(transparent)]
     Interrupted(#[from] FutureError),
 }
@@ -67,10 +65,18 @@ pub(super) struct Registry {
 }
 
 impl Registry {
-    /// Reads or creates the registry in the metadata directory for an agent ID. This function blocks.
+    /// Reads or creates the registry in the metadata directory for an agent ID. A damaged one is set aside
+    /// and treated as missing. This function blocks.
     pub(super) fn open(meta: &Path, has_run_before: bool) -> Result<Self, RegistryError> {
         let path = meta.join(FILE);
-        let found = files::read_json::<Record>(&path).map_err(RegistryError::Unreadable)?;
+        let found = match files::read_json::<Record>(&path) {
+            Err(error) if error.is_invalid() => {
+                warn!(error = chain(&error), "rebuilding the resource provider registry");
+                fs::rename(&path, path.with_extension("damaged"))?;
+                None
+            }
+            found => found?,
+        };
         let mut record = found.clone().unwrap_or_default();
         for entry in local_providers(&meta.join("resource_providers"))? {
             let mut all = record.resource_providers.iter().chain(&record.removed_resource_providers);

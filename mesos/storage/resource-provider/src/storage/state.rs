@@ -13,6 +13,8 @@ use mesos_api::v1::ResourceProviderId;
 use mesos_storage::provider::{Stored, Write};
 use tracing::warn;
 
+use super::RunError;
+use crate::Damage;
 use crate::files::ReadError;
 
 const JOURNAL: &str = "resource_provider.journal";
@@ -42,10 +44,14 @@ pub(super) struct Tail {
 enum JournalError {
     #[error("{JOURNAL} is corrupt at byte {0}")]
     Corrupt(usize),
+    #[error("the file is missing")]
+    Missing,
     #[error(transparent)]
     Read(#[from] io::Error),
     #[error(transparent)]
     Decode(#[from] DecodeError),
+    #[error(transparent)]
+    Replay(#[from] mesos_resources::ResourceError),
 }
 
 impl StateDirectory {
@@ -55,12 +61,28 @@ impl StateDirectory {
 
     /// Reads the provider's ID and recovers its state. Without an ID, the state is that of the provider under
     /// the previous agent ID, if there was one.
-    pub(super) fn read(&self) -> Result<(Option<ResourceProviderId>, Stored), ReadError> {
+    pub(super) fn read(&self) -> Result<(Option<ResourceProviderId>, Stored), RunError> {
         let id = latest_id(&self.root)?;
         let directory = id.as_ref().map_or_else(|| self.shared.clone(), |id| self.root.join(&id.value));
-        let (records, extension) = records(&directory).map_err(|error| ReadError::new(&directory, error))?;
-        let stored = Stored::replay(records, extension).map_err(|error| ReadError::new(&directory, error))?;
-        Ok((id, stored))
+        let stored = match replay(&directory) {
+            Err(JournalError::Missing) if id.is_none() => Ok(Stored::default()),
+            // An empty state would offer the volumes to everybody. The other link may still have the journal.
+            Err(JournalError::Missing) => replay(&self.shared),
+            stored => stored,
+        };
+        match stored {
+            Ok(stored) => Ok((id, stored)),
+            Err(JournalError::Read(error)) => Err(ReadError::new(&directory, error).into()),
+            Err(cause) => {
+                let remedy = format!(
+                    "remove '{}' and '{}' to start as a new provider; the volumes then keep their data, but lose \
+                     their names and reservations",
+                    self.root.join("latest").display(),
+                    self.shared.join(JOURNAL).display()
+                );
+                Err(Damage::new(&directory.join(JOURNAL), &cause, remedy).into())
+            }
+        }
     }
 
     /// Discards the provider's ID and state by removing the links to its journal, which is kept for inspection.
@@ -144,11 +166,16 @@ fn unframe(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     rest.split_at_checked(length).filter(|(record, _)| checksum(record) == *sum)
 }
 
+fn replay(directory: &Path) -> Result<Stored, JournalError> {
+    let (records, extension) = records(directory)?;
+    Ok(Stored::replay(records, extension)?)
+}
+
 fn records(directory: &Path) -> Result<(Vec<ResourceProviderState>, StorageProviderExtension), JournalError> {
     let read = |name| stout::fs::read_if_exists(directory.join(name));
     let Some(journal) = read(JOURNAL)? else {
-        let records = read(SNAPSHOT)?.iter().map(|bytes| decode(bytes)).collect::<Result<_, _>>()?;
-        return Ok((records, StorageProviderExtension::default()));
+        let record = decode(&read(SNAPSHOT)?.ok_or(JournalError::Missing)?)?;
+        return Ok((vec![record], StorageProviderExtension::default()));
     };
     let (mut records, mut rest) = (Vec::new(), journal.as_slice());
     while let Some((record, after)) = unframe(rest) {
@@ -184,6 +211,20 @@ mod tests {
             let (found, stored) = state.read().unwrap();
             assert_eq!((found, stored.total().disk()), (Some(id.into()), Some(5.0)));
         }
+    }
+
+    #[test]
+    fn missing_journal_is_never_an_empty_state() {
+        let directory = tempfile::tempdir().unwrap();
+        let state = StateDirectory::new(directory.path().join("type/name"), directory.path());
+        state.write(None, &Write::Snapshot("id".into(), record(), Default::default())).unwrap();
+        let journal = directory.path().join("type/name/id").join(JOURNAL);
+        fs::remove_file(&journal).unwrap();
+        assert_eq!(state.read().unwrap().1.total().disk(), Some(5.0));
+        fs::remove_file(directory.path().join(JOURNAL)).unwrap();
+        assert!(matches!(state.read(), Err(RunError::Damaged(damage)) if damage.path() == journal));
+        fs::write(&journal, "").unwrap();
+        assert!(matches!(state.read(), Err(RunError::Damaged(_))));
     }
 
     #[test]

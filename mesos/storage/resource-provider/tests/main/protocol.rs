@@ -8,7 +8,7 @@ use mesos_api::v1::resource_provider::call::UpdateState;
 use mesos_api::v1::resource_provider::event::{
     AcknowledgeOperationStatus, ApplyOperation, PublishResources, ReconcileOperations,
 };
-use mesos_resource_provider::{Config, Driver, Manager, Provider, RemovalError, Report};
+use mesos_resource_provider::{Config, Driver, Provider, RemovalError, Report};
 
 use crate::world::{World, info, uuid};
 
@@ -177,12 +177,20 @@ async fn missing_registry_recovers_local_providers_and_trusts_other_ids_for_one_
 }
 
 #[tokio::test]
-async fn id_is_not_assigned_unless_it_is_persisted() {
+async fn damaged_registry_is_set_aside_and_disowns_no_provider() {
     let world = World::new().await;
     let file = world.meta().join("resource_provider_registry.json");
     std::fs::write(&file, "{").unwrap();
-    let corrupt = Manager::start(&world.node, drop).open(world.meta(), true).await.unwrap();
-    assert!(corrupt.unwrap_err().contains("resource_provider_registry.json"));
+    let world = world.restart().await;
+    assert_eq!(claim(&world, UNKNOWN_ID, "c").await, 200);
+    assert_eq!(std::fs::read_to_string(file.with_extension("damaged")).unwrap(), "{");
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn id_is_not_assigned_unless_it_is_persisted() {
+    let world = World::new().await;
+    let file = world.meta().join("resource_provider_registry.json");
     std::fs::remove_file(&file).unwrap();
     std::fs::create_dir(&file).unwrap();
     assert_eq!(status(&world, Method::POST, &[("content-type", "application/json")], SUBSCRIBE).await, 500);
