@@ -1,11 +1,13 @@
 //! Setup of the registry's storage.
 
 use std::path::Path;
+use std::time::Duration;
 
+use bytes::Bytes;
 use libprocess::{Future, Node, Pid};
 use mesos_coordination::Group;
 use mesos_log::{Log, Network};
-use mesos_registrar::{InMemoryStorage, Registrar, StateStorage};
+use mesos_registrar::{InMemoryStorage, Registrar, Stall, StateStorage, Storage, Stored};
 use mesos_state::{LogStorage, State};
 
 use crate::flags::Flags;
@@ -40,11 +42,35 @@ pub(crate) fn start(node: &Node, flags: &Flags) -> (Registrar, Option<Future<Str
     let log = Log::start(node, directory, network.clone(), log);
     let group =
         flags.zk.as_ref().map(|url| Group::start(node, url.child(REPLICAS), flags.zk_session_timeout));
-    let storage = StateStorage::new(State::new(LogStorage::new(node, &log)));
+    let state = StateStorage::new(State::new(LogStorage::new(node, &log)));
+    let storage = ReplicatedStorage { state, log: log.clone() };
     let (failed, own) = (log.failed(), node.clone());
     let joined = node.run(async move { join(&own, &log, network, group, &file).await });
     let failed = joined.and_then(|joined| joined.map_or_else(Future::ready, |()| failed));
     (Registrar::start(node, storage, options), Some(failed))
+}
+
+/// The registry in the replicated log.
+struct ReplicatedStorage {
+    state: StateStorage,
+    log: Log,
+}
+
+impl Storage for ReplicatedStorage {
+    fn fetch(&self) -> Future<Bytes> {
+        self.state.fetch()
+    }
+
+    fn store(&self, contents: Bytes) -> Future<Stored> {
+        self.state.store(contents)
+    }
+
+    fn stall_within(&self, timeout: Duration) -> Option<Stall> {
+        self.log.stall_within(timeout).map(|stall| match stall.is_only_replica {
+            true => Stall::OfOnlyCopy(stall.to_string()),
+            false => Stall::OfReplica(stall.to_string()),
+        })
+    }
 }
 
 /// Joins the replica to its peers. Fails if it belongs to another cluster, because its entries would

@@ -42,9 +42,11 @@ pub mod offline;
 mod os;
 mod proposer;
 mod replica;
+mod reserved_directory;
 mod roles;
 #[cfg(test)]
 mod simulation;
+mod stall;
 mod storage;
 #[cfg(test)]
 mod tests;
@@ -55,6 +57,7 @@ pub use location::Location;
 pub use log::{Entry, Log, Reader, Writer};
 pub use mesos_paxos::Status;
 pub use network::Network;
+pub use stall::Stall;
 pub use storage::StorageError;
 
 /// Configuration of a log.

@@ -5,10 +5,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use libprocess::disk::{Directory, Disk};
+use libprocess::disk::Disk;
 use mesos_paxos::Replica;
 use tracing::error;
 
+use crate::reserved_directory::ReservedDirectory;
 use crate::storage::{Storage, StorageError, replacement};
 use crate::{Options, identity, import};
 
@@ -38,6 +39,21 @@ impl std::fmt::Debug for Location {
     }
 }
 
+impl Location {
+    /// Returns the directory, unless the disk is simulated.
+    pub(crate) fn directory(&self) -> Option<&Path> {
+        match self {
+            Self::Directory(path) => Some(path),
+            Self::Disk(_) => None,
+        }
+    }
+
+    /// Returns the name for messages.
+    pub(crate) fn describe(&self) -> String {
+        self.directory().map_or_else(|| "a simulated machine".to_owned(), |it| format!("'{}'", it.display()))
+    }
+}
+
 /// A replica with its store.
 pub(crate) struct Engine {
     pub(crate) replica: Replica,
@@ -54,7 +70,7 @@ impl Engine {
             Location::Directory(path) => {
                 let lock = lock(path)?;
                 import::import_leveldb(path)?;
-                (Arc::new(Directory::new(path)), Some(lock))
+                (Arc::new(ReservedDirectory::new(path)), Some(lock))
             }
             Location::Disk(disk) => (Arc::clone(disk), None),
         };
@@ -74,6 +90,9 @@ impl Engine {
             opened => opened?,
         };
         storage.claim()?;
+        if let Some(directory) = location.directory() {
+            storage.use_reserve(directory);
+        }
         Ok(Self { replica, storage, _lock: lock })
     }
 }

@@ -1,13 +1,18 @@
 //! The public API: the log, its readers and its writers.
 
+use std::path::Path;
+use std::time::Duration;
+
 use bytes::Bytes;
 use libprocess::{Future, Node, Pid, Promise, Upid};
 use mesos_paxos::{Follower, Recovery, Status, Value};
+use stout::fs::reserve::Reserve;
 
 use crate::location::Location;
 use crate::proposer::{Group, ProposerProcess, pause};
 use crate::replica::{LocalReplica, ReplicaProcess, ReplicaState};
 use crate::roles::{Following, Operation, Recovering, Writing};
+use crate::stall::{DiskTimer, Stall};
 use crate::{Network, Options};
 
 /// An entry of the log.
@@ -25,6 +30,7 @@ pub struct Entry {
 #[derive(Clone, Debug)]
 pub struct Log {
     group: Group,
+    location: Location,
 }
 
 impl Log {
@@ -34,8 +40,10 @@ impl Log {
     /// corrupt. Reads and writes wait for this recovery. If the disk is unusable, they fail with the cause.
     pub fn start(node: &Node, location: impl Into<Location>, network: Network, options: Options) -> Self {
         let Options { quorum, auto_initialize, .. } = options;
-        let replica = ReplicaProcess::new(location.into(), network.clone(), options);
-        let group = Group { own: LocalReplica(node.spawn(replica)), network, quorum: quorum.max(1) };
+        let location = location.into();
+        let timer = DiskTimer::new(node.clock().clone(), location.describe(), quorum <= 1);
+        let replica = ReplicaProcess::new(location.clone(), timer.clone(), network.clone(), options);
+        let group = Group { own: LocalReplica(node.spawn(replica)), network, quorum: quorum.max(1), timer };
         group.network.serve(group.own.upid().clone(), group.quorum);
         let (node, recovering) = (node.clone(), group.clone());
         group.own.state().on_any(move |state| match state.map(|state| state.status) {
@@ -47,7 +55,7 @@ impl Log {
                 node.spawn(ProposerProcess::new(proposer, recovering, begin));
             }
         });
-        Self { group }
+        Self { group, location }
     }
 
     /// Completes once the replica has recovered and is voting.
@@ -61,6 +69,19 @@ impl Log {
     #[must_use]
     pub fn failed(&self) -> Future<String> {
         self.group.own.failed()
+    }
+
+    /// Returns the replica's directory if its disk is full, so that it lives on a [`Reserve`]. This does not block.
+    #[must_use]
+    pub fn full_disk(&self) -> Option<&Path> {
+        self.location.directory().filter(|directory| Reserve::of(directory).is_some_and(|it| it.is_in_use()))
+    }
+
+    /// Returns the stall of the local disk, if it is stalled or was less than `period` ago. A caller whose operation
+    /// has timed out after `period` can thus tell that from a missing quorum. This does not block.
+    #[must_use]
+    pub fn stall_within(&self, period: Duration) -> Option<Stall> {
+        self.group.timer.stall_within(period)
     }
 
     /// Returns the replica's PID, which its peers need in their [`Network`].

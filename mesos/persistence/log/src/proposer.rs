@@ -12,6 +12,7 @@ use tracing::warn;
 
 use crate::Network;
 use crate::replica::{LocalReplica, encode};
+use crate::stall::DiskTimer;
 use crate::timeout::{ResponseTimeout, TIMEOUT_MIN};
 
 /// Minimum backoff after a conflict with another proposer. The maximum is twice this.
@@ -31,6 +32,7 @@ pub(crate) struct Group {
     pub(crate) own: LocalReplica,
     pub(crate) network: Network,
     pub(crate) quorum: usize,
+    pub(crate) timer: DiskTimer,
 }
 
 /// A state machine that sends requests to the replicas until it reaches its goal.
@@ -82,6 +84,7 @@ pub(crate) struct ProposerProcess<P> {
 
 impl<P: Proposer> Process for ProposerProcess<P> {
     const ID_PREFIX: &'static str = "log-proposer";
+    const IS_ESSENTIAL: bool = false;
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install(|process: &mut Self, cx, from, message: proto::PromiseResponse| {
@@ -200,6 +203,10 @@ impl<P: Proposer> ProposerProcess<P> {
         let Some((due, why)) = self.due.take() else { return };
         if due > at {
             return self.retry_after(cx, due.checked_duration_since(cx.now()).unwrap_or_default(), why);
+        }
+        // Every retry would be queued for the disk, and written once that responds.
+        if self.group.timer.stall_within(Duration::ZERO).is_some_and(|stall| stall.is_only_replica) {
+            return self.retry_after(cx, TIMEOUT_MIN, why);
         }
         if why == Retry::Timeout {
             self.timeout.expired();

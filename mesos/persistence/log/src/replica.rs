@@ -22,6 +22,7 @@ use stout::interval::IntervalSet;
 use tracing::{error, info, warn};
 
 use crate::location::{Engine, Location};
+use crate::stall::DiskTimer;
 use crate::storage::StorageError;
 use crate::{Entry, Network, Options};
 use job::{DeferredResponse, Job, Requester};
@@ -67,6 +68,7 @@ enum Stage {
 
 pub(crate) struct ReplicaProcess {
     location: Location,
+    timer: DiskTimer,
     stage: Stage,
     queued: Vec<Job>,
     /// Whether a queued job must run without delay.
@@ -130,6 +132,7 @@ impl Process for ReplicaProcess {
             replica.add(cx, Job::from_node(from, 0, Request::Recover));
         });
         let (location, options) = (self.location.clone(), self.options.clone());
+        self.timer.begin();
         cx.run_blocking(move || Engine::open(&location, Some(&options)), Self::opened);
     }
 
@@ -148,9 +151,10 @@ impl Process for ReplicaProcess {
 }
 
 impl ReplicaProcess {
-    pub(crate) fn new(location: Location, network: Network, options: Options) -> Self {
+    pub(crate) fn new(location: Location, timer: DiskTimer, network: Network, options: Options) -> Self {
         Self {
             location,
+            timer,
             stage: Stage::Busy,
             queued: Vec::new(),
             urgent: false,
@@ -185,6 +189,7 @@ impl ReplicaProcess {
     }
 
     fn opened(&mut self, cx: &mut Context<Self>, opened: Result<Engine, StorageError>) {
+        self.timer.end();
         match opened {
             Ok(engine) => {
                 let (begin, end) = (engine.replica.begin(), engine.replica.end());
@@ -193,7 +198,8 @@ impl ReplicaProcess {
                 self.idle(cx, Box::new(engine));
             }
             Err(error) => {
-                self.fail(cx, format!("failed to open the log replica: {}", chain(&error)));
+                let place = self.location.describe();
+                self.fail(cx, format!("failed to open the log replica in {place}: {}", chain(&error)));
             }
         }
     }
@@ -271,6 +277,7 @@ impl ReplicaProcess {
                 Err(error) => Err((error, responses)),
             }
         };
+        self.timer.begin();
         match self.fast_disk && is_small {
             true => self.finish_batch(cx, batch()),
             false => cx.run_blocking(batch, Self::finish_batch),
@@ -278,13 +285,17 @@ impl ReplicaProcess {
     }
 
     fn finish_batch(&mut self, cx: &mut Context<Self>, batch: BatchResult) {
+        if let Some(stall) = self.timer.end() {
+            warn!("{stall}, and responds again");
+        }
         match batch {
             Ok((engine, fast_disk)) => {
                 self.fast_disk = fast_disk;
                 self.idle(cx, engine);
             }
             Err((error, _responses)) => {
-                self.fail(cx, format!("the log replica failed: {}", chain(&error)));
+                let place = self.location.describe();
+                self.fail(cx, format!("the log replica in {place} failed: {}", chain(&error)));
             }
         }
     }

@@ -15,6 +15,8 @@
 //!   never synced.
 //! * Small batches are written into zeros that are [preallocated](preallocation) up to 256 kB at a time,
 //!   because a file that has not grown syncs faster.
+//! * If the daemon has a [`Reserve`], the last segment has blocks allocated after its end, which are not part of
+//!   the file. While the disk is full, that segment grows into them and no new one begins.
 //! * After a restart, a segment is continued only if nothing but zeros follows its records. Otherwise a new
 //!   record could fill a hole left by a crash and revive the records behind it.
 
@@ -29,10 +31,12 @@ pub(crate) mod replacement;
 mod tests;
 
 use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use libprocess::disk::Disk;
 use mesos_paxos::{Action, Actions, Change, Metadata, Replica};
+use stout::fs::reserve::Reserve;
 use tracing::{info, warn};
 
 pub use error::StorageError;
@@ -80,6 +84,8 @@ pub(crate) struct Storage {
     unmarked: u32,
     /// The unwritten records that follow `length`.
     staged: Vec<u8>,
+    /// The store's directory, and the reserve that covers it.
+    reserve: Option<(PathBuf, Reserve)>,
 }
 
 fn name(segment: u64) -> String {
@@ -157,6 +163,7 @@ impl Storage {
             preallocated: Preallocation::default(),
             unmarked: 0,
             staged: Vec::new(),
+            reserve: None,
         };
         let mut replica = Replica::default();
         let mut numbers = segments(&*storage.disk)?;
@@ -278,6 +285,18 @@ impl Storage {
         self.disk.sync_dir("").map_err(failed("sync the directory of", last))
     }
 
+    /// Uses the reserve that covers the store's directory, if there is one.
+    pub(crate) fn use_reserve(&mut self, directory: &Path) {
+        self.reserve = Reserve::of(directory).map(|reserve| (directory.to_owned(), reserve));
+        self.keep_room();
+    }
+
+    fn keep_room(&self) {
+        if let Some((directory, reserve)) = self.reserve.as_ref().filter(|_| !self.live.is_empty()) {
+            reserve.keep_room_after(&directory.join(name(self.last())));
+        }
+    }
+
     /// Writes changes. They are durable after the next [`Storage::sync`].
     pub(crate) fn store(&mut self, changes: &[Change]) -> Result<(), StorageError> {
         self.stage(changes)?;
@@ -311,7 +330,8 @@ impl Storage {
 
     /// Returns whether the next changes fit into the last segment. Starting a new one takes several syncs.
     pub(crate) fn has_capacity(&self) -> bool {
-        self.open && self.length < self.segment_bytes
+        let is_disk_full = || self.reserve.as_ref().is_some_and(|(_, reserve)| reserve.is_in_use());
+        self.open && (self.length < self.segment_bytes || is_disk_full())
     }
 
     /// Writes the staged records.
@@ -388,6 +408,7 @@ impl Storage {
             }
         }
         self.live.insert(segment, 0);
+        self.keep_room();
         Ok(())
     }
 

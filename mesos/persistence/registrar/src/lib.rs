@@ -30,4 +30,4 @@ mod storage;
 mod tests;
 
 pub use registrar::{Options, Registrar};
-pub use storage::{InMemoryStorage, StateStorage, Storage, Stored};
+pub use storage::{InMemoryStorage, Stall, StateStorage, Storage, Stored};

@@ -6,14 +6,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use libprocess::http::{Request, Response, Route};
 use libprocess::metrics::Started;
-use libprocess::{Clock, Context, Future, Process, Promise};
+use libprocess::{Context, Future, Process, Promise};
 use mesos_api::v1::MasterInfo;
 use mesos_registry::{Operation, OperationError, Registry};
 use stout::duration;
-use tracing::{error, info};
+use tracing::{error, info, warn};
 
 use crate::metrics::Metrics;
-use crate::{Options, Storage, Stored};
+use crate::{Options, Stall, Storage, Stored};
 
 type Outcome = Result<bool, OperationError>;
 
@@ -21,6 +21,9 @@ type Outcome = Result<bool, OperationError>;
 /// Every write sends the whole registry to every replica, so larger batches are worth the wait.
 const COOLDOWN: Duration = Duration::from_millis(3);
 const COOLDOWN_STEP_BYTES: usize = 256 << 10;
+
+const NO_QUORUM: &str = "a quorum of masters is unreachable or their disks are too slow (initializing a new \
+                         registry requires all masters)";
 
 pub(crate) struct RegistrarProcess {
     storage: Arc<dyn Storage>,
@@ -110,8 +113,7 @@ impl RegistrarProcess {
     fn fetch(&mut self, cx: &mut Context<Self>, info: MasterInfo) {
         self.phase = Phase::Fetching;
         let started = self.metrics.fetching();
-        let fetched =
-            with_timeout(cx.node().clock().clone(), self.options.fetch_timeout, self.storage.fetch());
+        let fetched = self.with_timeout(cx, self.options.fetch_timeout, self.storage.fetch());
         cx.spawn(fetched, move |process, cx, fetched| process.fetched(cx, info, started, fetched));
     }
 
@@ -170,7 +172,7 @@ impl RegistrarProcess {
         let operations = results.len();
         self.phase = Phase::Storing(registry, results);
         let stored = self.storage.store(contents.clone());
-        let stored = with_timeout(cx.node().clock().clone(), self.options.store_timeout, stored);
+        let stored = self.with_timeout(cx, self.options.store_timeout, stored);
         cx.run(stored, move |process, cx, stored| match stored {
             Ok(Stored::Written) => {
                 let took = started.map(Started::stop);
@@ -226,6 +228,31 @@ impl RegistrarProcess {
         self.metrics.queued(0);
     }
 
+    /// Returns the future's result, or discards it and returns an error after `timeout`. The stalled disk of the only
+    /// copy is waited for.
+    fn with_timeout<T: Send + 'static>(
+        &self,
+        cx: &Context<Self>,
+        timeout: Duration,
+        mut future: Future<T>,
+    ) -> impl std::future::Future<Output = Result<T, String>> + use<T> {
+        let (clock, storage) = (cx.node().clock().clone(), Arc::clone(&self.storage));
+        async move {
+            let cause = loop {
+                if let Some(outcome) = clock.timeout(timeout, &mut future).await {
+                    return outcome.map_err(|error| error.to_string());
+                }
+                match storage.stall_within(timeout) {
+                    Some(Stall::OfOnlyCopy(stall)) => warn!("the registry is unavailable: {stall}; waiting"),
+                    Some(Stall::OfReplica(stall)) => break stall,
+                    None => break NO_QUORUM.to_owned(),
+                }
+            };
+            future.discard();
+            Err(format!("timed out after {}: {cause}", duration::format(timeout)))
+        }
+    }
+
     fn show(&self, request: &Request) -> Response {
         match request.query.get("format") {
             None => {}
@@ -249,17 +276,4 @@ impl RegistrarProcess {
 
 fn complete(results: Vec<(Promise<Outcome>, Outcome)>) {
     results.into_iter().for_each(|(promise, outcome)| promise.set(outcome));
-}
-
-/// Returns the future's result, or discards it and returns an error after `timeout`.
-async fn with_timeout<T>(clock: Clock, timeout: Duration, mut future: Future<T>) -> Result<T, String> {
-    match clock.timeout(timeout, &mut future).await {
-        Some(outcome) => outcome.map_err(|error| error.to_string()),
-        None => {
-            future.discard();
-            let causes = "a quorum of masters is unreachable or their disks are too slow (initializing a new \
-                 registry requires all masters)";
-            Err(format!("timed out after {}: {causes}", duration::format(timeout)))
-        }
-    }
 }

@@ -1,6 +1,7 @@
 //! Storage backends for the registry.
 
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use bytes::Bytes;
 use libprocess::Future;
@@ -13,6 +14,20 @@ pub trait Storage: Send + Sync + 'static {
 
     /// Replaces the contents that were last fetched or stored.
     fn store(&self, contents: Bytes) -> Future<Stored>;
+
+    /// Returns the stall of a local disk that explains why an operation has not completed within `timeout`.
+    fn stall_within(&self, _timeout: Duration) -> Option<Stall> {
+        None
+    }
+}
+
+/// A stalled disk under a storage, with a description that names it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Stall {
+    /// No other master has the registry, so the registrar waits.
+    OfOnlyCopy(String),
+    /// The registrar fails, so that another master takes over.
+    OfReplica(String),
 }
 
 /// The outcome of a store that did not fail.

@@ -9,7 +9,7 @@ use mesos_api::v1::{AgentId, AgentInfo, MasterInfo};
 use mesos_registry::{Operation, OperationError, Registry};
 use stout::Time;
 
-use crate::{InMemoryStorage, Options, Registrar, Storage, Stored};
+use crate::{InMemoryStorage, Options, Registrar, Stall, Storage, Stored};
 
 fn id(name: &str) -> AgentId {
     AgentId { value: name.to_owned() }
@@ -33,6 +33,7 @@ async fn node() -> Node {
 struct Scripted {
     fetches: Arc<Mutex<VecDeque<Promise<Bytes>>>>,
     stores: Arc<Mutex<VecDeque<Store>>>,
+    stall: Arc<Mutex<Option<Stall>>>,
 }
 
 /// The contents of a pending write, and the promise for its result.
@@ -64,6 +65,10 @@ impl Scripted {
 }
 
 impl Storage for Scripted {
+    fn stall_within(&self, _timeout: Duration) -> Option<Stall> {
+        self.stall.lock().unwrap().clone()
+    }
+
     fn fetch(&self) -> Future<Bytes> {
         let promise = Promise::new();
         let future = promise.future();
@@ -247,6 +252,26 @@ async fn failed_write_fails_all_later_operations() {
         assert_eq!(storage.in_flight(), 0);
         node.shutdown().await;
     }
+}
+
+#[tokio::test]
+async fn stalled_disk_is_awaited_by_the_only_master_and_named_by_one_of_several() {
+    let node = node().await;
+    let (registrar, storage) = recovered(&node).await;
+    *storage.stall.lock().unwrap() = Some(Stall::OfOnlyCopy("the disk has stalled".to_owned()));
+    let awaited = registrar.apply(admit("a"));
+    node.clock().settle().await;
+    node.clock().advance(Duration::from_secs(100)).await;
+    storage.complete_store(Ok(Stored::Written));
+    assert_eq!(awaited.await, Ok(Ok(true)));
+
+    *storage.stall.lock().unwrap() = Some(Stall::OfReplica("the disk has stalled".to_owned()));
+    let failed = registrar.apply(admit("b"));
+    node.clock().settle().await;
+    node.clock().advance(Duration::from_secs(20)).await;
+    let reason = failed.await.unwrap_err().to_string();
+    assert!(reason.contains("timed out after 20secs: the disk has stalled"), "{reason}");
+    node.shutdown().await;
 }
 
 #[tokio::test]

@@ -122,6 +122,25 @@ fn append_takes_one_disk_operation_and_is_soon_stored_as_learned() {
 }
 
 #[test]
+fn stalled_disk_is_reported_and_the_write_completes_afterwards() {
+    let mut scenario = Scenario::written(1);
+    scenario.sim.run_for(Duration::from_secs(1));
+    let (machine, stall) = (scenario.machines[0], Duration::from_secs(60));
+    assert_eq!(scenario.log(0).stall_within(stall), None);
+    scenario.sim.set_disk_latency(machine, stall..stall);
+    let appended = scenario.writer.append("entry");
+    scenario.sim.run_for(stall / 2);
+    let reported = scenario.log(0).stall_within(Duration::ZERO).unwrap();
+    assert!(reported.is_only_replica);
+    assert!(reported.to_string().contains("has stalled for"), "{reported}");
+
+    scenario.sim.set_disk_latency(machine, Duration::ZERO..Duration::ZERO);
+    assert!(scenario.sim.wait(2 * stall, appended).unwrap().unwrap().is_some());
+    assert_eq!(scenario.log(0).stall_within(Duration::ZERO), None);
+    assert!(scenario.log(0).stall_within(stall).is_some());
+}
+
+#[test]
 fn replica_reports_disk_failure() {
     let mut scenario = Scenario::written(1);
     let node = scenario.sim.get(scenario.machines[0]).unwrap().clone();

@@ -62,7 +62,7 @@ impl Preallocation {
 }
 
 fn is_full(error: &io::Error) -> bool {
-    matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge)
+    stout::fs::reserve::is_full(error) || error.kind() == ErrorKind::FileTooLarge
 }
 
 #[cfg(test)]

@@ -45,6 +45,25 @@ fn store(storage: &mut Storage, changes: &[Change]) {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn no_segment_begins_while_the_reserve_is_in_use() {
+    use stout::fs::reserve::{Reserve, retry};
+
+    let (scratch, spares) = (Scratch::new(), tempfile::tempdir().unwrap());
+    let reserve = Reserve::open(scratch.directory.path(), spares.path());
+    let (mut storage, _) = scratch.open().unwrap();
+    storage.use_reserve(scratch.directory.path());
+    retry(scratch.directory.path(), 0, || Err::<(), _>(std::io::ErrorKind::StorageFull.into())).unwrap_err();
+    (0..20).for_each(|position| store(&mut storage, &[entry(position, true)]));
+    assert_eq!(scratch.segments(), [name(1)]);
+
+    reserve.refill().unwrap();
+    store(&mut storage, &[entry(20, true)]);
+    assert_eq!(scratch.segments(), [name(1), name(2)]);
+    assert!(scratch.open().unwrap().1.missing(0..=20).is_empty());
+}
+
+#[test]
 fn stored_changes_survive_each_restart() {
     let scratch = Scratch::new();
     let mut metadata = mesos_paxos::Replica::default();
