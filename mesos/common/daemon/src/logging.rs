@@ -34,6 +34,7 @@ static LOG: OnceLock<Log> = OnceLock::new();
 struct Log {
     filter: Mutex<Filter>,
     handle: reload::Handle<EnvFilter, Registry>,
+    file: Option<LogFile>,
 }
 
 impl Log {
@@ -191,13 +192,20 @@ pub fn init(flags: &LoggingFlags, program: &str) -> Result<Verbosity, LoggingErr
         true => format::journal_layer(std::io::stderr),
         false => format::layer(json, color, std::io::stderr),
     });
-    let file = file.map(|file| format::layer(json, false, file));
-    let layers: Vec<_> = terminal.into_iter().chain(file).collect();
+    let layers: Vec<_> =
+        terminal.into_iter().chain(file.clone().map(|file| format::layer(json, false, file))).collect();
     // This fails if other code has already installed a global subscriber.
     if tracing_subscriber::registry().with(layer).with(layers).try_init().is_ok() {
-        LOG.get_or_init(|| Log { filter: Mutex::new(filter), handle });
+        LOG.get_or_init(|| Log { filter: Mutex::new(filter), handle, file });
     }
     Ok(Verbosity::default())
+}
+
+/// Waits briefly until the log file has all lines so far. Call it before the process exits.
+pub fn flush() {
+    if let Some(file) = LOG.get().and_then(|log| log.file.as_ref()) {
+        file.wait();
+    }
 }
 
 fn base_filter(level: &str) -> &'static str {
@@ -225,7 +233,12 @@ mod tests {
             tracing::debug!("detail at {level}");
         };
         [0, 1, 0].into_iter().for_each(emit);
-        let log = std::fs::read_to_string(log_file_path(&flags, "test").unwrap()).unwrap();
+        let read = || std::fs::read_to_string(log_file_path(&flags, "test").unwrap()).unwrap();
+        tracing::info!("the end");
+        while !read().contains("the end") {
+            flush();
+        }
+        let log = read();
         let count = |text: &str| log.matches(text).count();
         assert_eq!((count("important at 0"), count("detail at 0"), count("detail at 1")), (2, 0, 1), "{log}");
         init(&LoggingFlags::default(), "again").unwrap();
