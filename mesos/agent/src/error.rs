@@ -19,6 +19,14 @@ pub enum StartError {
         /// The reason that the value is invalid.
         reason: String,
     },
+    /// The disk that a flag leads to has no blocks or inodes left.
+    #[error("the disk of --{flag} is full: {reason}")]
+    DiskFull {
+        /// The name of the flag.
+        flag: &'static str,
+        /// The operation that has failed.
+        reason: String,
+    },
     /// Authentication or authorization cannot be set up from the flags.
     #[error(transparent)]
     Access(#[from] AccessError),
@@ -61,5 +69,27 @@ pub enum StartError {
 
 /// Returns a function that converts an error or a message into the error for `--flag`.
 pub(crate) fn invalid<E: Into<Box<dyn Error + Send + Sync>>>(flag: &'static str) -> impl Fn(E) -> StartError {
-    move |error| StartError::Flag { flag, reason: chain(&*error.into()) }
+    move |error| {
+        let error = error.into();
+        let reason = chain(&*error);
+        let mut causes = std::iter::successors(Some(&*error as &dyn Error), |&cause| cause.source());
+        match causes.any(|cause| cause.downcast_ref().is_some_and(stout::fs::reserve::is_full)) {
+            true => StartError::DiskFull { flag, reason },
+            false => StartError::Flag { flag, reason },
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{self, ErrorKind};
+
+    use super::*;
+
+    #[test]
+    fn full_disk_is_no_invalid_flag() {
+        let error = |kind| invalid("work_dir")(io::Error::from(kind));
+        assert!(matches!(error(ErrorKind::StorageFull), StartError::DiskFull { flag: "work_dir", .. }));
+        assert!(matches!(error(ErrorKind::NotADirectory), StartError::Flag { .. }));
+    }
 }

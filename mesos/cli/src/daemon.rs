@@ -1,17 +1,20 @@
 //! Commands that use Mesos-style flags instead of clap: `master`, `agent`, `local` and `execute`.
 
+use std::fmt::Display;
 use std::future::Future;
 use std::io::IsTerminal;
 use std::net::SocketAddr;
 use std::process::ExitCode;
 
 use anyhow::Context as _;
+use futures::FutureExt;
+use libprocess::{Exit, Node};
 use mesos_agent::{Agent, AgentFlags, Parts};
 use mesos_auth::Role;
-use mesos_daemon::logging;
 use mesos_daemon::security::findings;
 use mesos_daemon::security::joining::{self, Founded, MasterSetup};
 use mesos_daemon::service::ServiceManager;
+use mesos_daemon::{logging, reserve};
 use mesos_master::{Components, Master};
 use stout::flags::Presets;
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser};
@@ -128,7 +131,7 @@ Exit status: 0 after Ctrl-C or SIGTERM, 1 on a fatal error or lost leadership, 2
 
 const LOCAL: (&str, &str) = (
     "Run a cluster of a master, agents and a job server in this process. Ctrl-C shuts down the cluster \
-     and its tasks; a second Ctrl-C kills them immediately. The number of agents is limited by ulimit -n \
+     and its tasks; a second Ctrl-C kills them immediately. The number of agents is limited by ulimit -Hn \
      and memory. Master and agent flags that are not listed here are read from the environment, as \
      MESOS_NAME. On a terminal, the log goes to a file in the work directory; --no-quiet prints it.",
     "Examples:
@@ -199,12 +202,17 @@ where
             warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
             // What `run` does before it returns its future happens on the only thread.
             let future = run(flags);
+            if let Err(error) = mesos_os::raise_open_files() {
+                note(&format!("warning: failed to raise the limit of open files: {error}"));
+            }
             if let Err(error) = crate::HEAP.purge_in_background() {
                 note(&format!(
                     "warning: failed to start the thread that returns free memory to the OS: {error}"
                 ));
             }
-            match crate::runtime().and_then(|runtime| runtime.block_on(future)) {
+            let outcome = crate::runtime().and_then(|runtime| runtime.block_on(future));
+            logging::flush();
+            match outcome {
                 Ok(code) => code,
                 Err(error) => output::failure(&error),
             }
@@ -247,6 +255,23 @@ fn invite(founded: &Founded, work_dir: &std::path::Path) {
     }
 }
 
+/// Waits for the end of a daemon's main actor, or for the failure of any essential actor of its node.
+async fn until_failure<E: Display>(
+    node: &Node,
+    ended: impl Future<Output = Result<(), E>>,
+) -> anyhow::Result<()> {
+    let own = tokio::select! {
+        biased;
+        own = ended => own,
+        failure = node.essential_failure() => return Err(failure.into()),
+    };
+    match (own, node.essential_failure().now_or_never()) {
+        // An actor that has panicked could not state its own reason.
+        (_, Some(failure)) if matches!(failure.exit, Exit::Panicked(_)) => Err(failure.into()),
+        (own, _) => own.map_err(|reason| anyhow::anyhow!("{reason}")),
+    }
+}
+
 async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     if let Err(missing) = flags.check_registry() {
         note(&format!("mesos master: {missing}"));
@@ -260,6 +285,9 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     mesos_daemon::security::closing::serve(&node)?;
     mesos_daemon::security::gate::publish_owner_credential(&node)?;
     joining::check(&node, &flags.joining, flags.access.is_secure())?;
+    if let Some(work_dir) = &flags.work_dir {
+        reserve::keep(&node, reserve::open(work_dir, Role::Master));
+    }
     let setup = MasterSetup {
         work_dir: flags.work_dir.as_deref(),
         access: &flags.access,
@@ -279,13 +307,13 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     service.supervise(&node, master.pinger());
     let result = tokio::select! {
         () = interrupts.next() => Ok(()),
-        result = master.wait() => result,
+        result = until_failure(&node, master.wait()) => result,
     };
     service.stopping();
     // Always stop cleanly, so that the next leader does not have to wait for the ZooKeeper session to expire.
     master.stop().await;
     node.shutdown().await;
-    result.map_err(|reason| anyhow::anyhow!("the master stopped with a fatal error: {reason}"))?;
+    result.context("the master stopped with a fatal error")?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -309,6 +337,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     flags.work_dir =
         std::path::absolute(&flags.work_dir).context("failed to resolve --work_dir to an absolute path")?;
     let _lock = crate::work_dir::lock(&flags.work_dir)?;
+    reserve::keep(&node, reserve::open(&flags.work_dir, Role::Agent));
     let parts = Parts { verbosity, ..mesos_local::helpers::parts() };
     let agent = Agent::start(&node, flags, parts).await?;
     // An agent that only cleans up may have exited already.
@@ -326,7 +355,10 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
             }
             _ = leave.recv() => break agent.leave().await,
             _ = evacuate.recv() => agent.evacuate(),
-            result = agent.finished() => break result.context("the agent stopped with a fatal error")?,
+            // After an error, nothing is shut down, so tasks survive as they do a crash.
+            result = until_failure(&node, agent.finished()) => {
+                break result.context("the agent stopped with a fatal error")?;
+            }
         }
     }
     node.shutdown().await;
@@ -341,6 +373,7 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     mesos_daemon::security::closing::serve(&node)?;
     mesos_daemon::security::gate::publish_owner_credential(&node)?;
     joining::check(&node, &flags.joining, flags.access.is_secure())?;
+    reserve::keep(&node, reserve::open(&flags.work_dir, Role::Framework));
     mesos_daemon::version::serve(&node)?;
     findings::log(&node, &flags, Role::Framework);
     let modules = tokio::select! {
@@ -356,10 +389,35 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     service.supervise(&node, server.pinger());
     let outcome = tokio::select! {
         () = interrupts.next() => Ok(ExitCode::SUCCESS),
-        reason = server.failed() => Err(anyhow::anyhow!("the job server stopped: {reason}")),
+        result = until_failure(&node, async { Err(server.failed().await) }) => {
+            result.map(|()| ExitCode::SUCCESS).context("the job server stopped")
+        }
     };
     service.stopping();
     server.stop().await;
     node.shutdown().await;
     outcome
+}
+
+#[cfg(test)]
+mod tests {
+    use libprocess::Process;
+
+    use super::*;
+
+    struct Collector;
+
+    impl Process for Collector {}
+
+    #[tokio::test]
+    async fn panic_of_any_essential_actor_ends_a_daemon_and_is_named() {
+        let node = Node::builder().local_only().start().await.unwrap();
+        node.spawn_as("gc", Collector).unwrap().tell(|_collector, _cx| panic!("on purpose"));
+        let expected = "the essential actor 'gc' has ended: it panicked: on purpose";
+        let error = until_failure::<String>(&node, std::future::pending()).await.unwrap_err();
+        assert_eq!(format!("{error:#}"), expected);
+
+        let error = until_failure::<String>(&node, async { Ok(()) }).await.unwrap_err();
+        assert_eq!(format!("{error:#}"), expected, "the main actor ends without an error of its own");
+    }
 }

@@ -9,7 +9,14 @@ use anyhow::{Context as _, bail};
 pub(crate) fn lock(directory: &Path) -> anyhow::Result<File> {
     let path = directory.join("agent.lock");
     let failed = || format!("cannot lock '{}' in --work_dir", path.display());
-    stout::fs::create_dir_durable(directory).context("invalid flag --work_dir")?;
+    if let Err(error) = stout::fs::create_dir_durable(directory) {
+        let is_full = stout::fs::reserve::is_full(&error);
+        return Err(error).context(if is_full {
+            "the disk of --work_dir is full"
+        } else {
+            "invalid flag --work_dir"
+        });
+    }
     match crate::os::lock_file(&path) {
         Ok(file) => Ok(file),
         Err(TryLockError::WouldBlock) => bail!(

@@ -104,6 +104,7 @@ pub(crate) async fn local(
     mesos_daemon::logging::init(&flags.logging, LOG_NAME)?;
     // The work directory and the log exist by now, with the user's own umask.
     crate::os::use_standard_umask();
+    let reserve = mesos_daemon::reserve::open(&work_dir, mesos_auth::Role::Agent);
     let mut options = Options::new(work_dir);
     options.agents = flags.agents;
     options.ip = flags.ip;
@@ -126,6 +127,7 @@ pub(crate) async fn local(
         Err(StartError::Stopped) => return Ok(ExitCode::SUCCESS),
         started => started.context("cannot start the cluster")?,
     };
+    mesos_daemon::reserve::keep(cluster.master_node(), reserve);
     let server = job_flags.and_then(|flags| {
         let flags = mesos_job_server::Flags { master: cluster.master().into(), ..flags };
         mesos_job_server::Server::start_embedded(cluster.master_node(), &flags)
@@ -138,7 +140,16 @@ pub(crate) async fn local(
     }
     let announced = announce(&flags, &cluster);
     if announced.is_ok() {
-        interrupts.next().await;
+        tokio::select! {
+            () = interrupts.next() => {}
+            failure = cluster.essential_failure() => {
+                // Tasks survive as they do a crash, unless their directory is about to be removed.
+                if directory.is_some() {
+                    cluster.kill().await;
+                }
+                return Err(failure).context("the cluster stopped with a fatal error");
+            }
+        }
     }
     if let Ok(server) = server {
         server.stop().await;

@@ -11,6 +11,7 @@
 //!   values; [`process_metrics`] measures what the operating system gives the daemon;
 //! - [`flags`] declares the flags common to both daemons, and [`network`] builds a node from them;
 //! - [`background`] runs long work at low priority, and [`service`] reports readiness to systemd;
+//! - [`reserve`] keeps space for a full disk;
 //! - [`access`] configures authentication and authorization, and [`endpoint`] authorizes access to HTTP
 //!   endpoints.
 
@@ -33,6 +34,7 @@ pub mod operations;
 mod os;
 pub mod process_metrics;
 pub mod requests;
+pub mod reserve;
 pub mod security;
 pub mod service;
 pub mod stream;

@@ -23,7 +23,7 @@ pub(crate) async fn serve(node: &Node, path: &Path, id: &str, flags: &AgentFlags
             mesos_os::set_mode(directory, mesos_os::mode(&directory.metadata()?) | 0o011)?;
         }
     }
-    let listener = UnixListener::bind(path)?;
+    let listener = stout::fs::reserve::retry(path, 0, || UnixListener::bind(path))?;
     // Executors run as any user, and are authenticated as they are over TCP.
     fs::set_permissions(path, Permissions::from_mode(0o666))?;
     let paths =

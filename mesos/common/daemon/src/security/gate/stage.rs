@@ -77,11 +77,13 @@ impl Stage {
     ///
     /// Fails if the file cannot be written.
     pub fn store(self, directory: &Path) -> io::Result<()> {
+        let (path, text) = (directory.join(FILE), if self == Self::Closed { "closed\n" } else { "open\n" });
+        // A daemon under the secure profile calls this at every start, also on a full disk.
+        if stout::fs::read_text(&path, FILE_BYTES_MAX).is_ok_and(|stored| stored == text) {
+            return Ok(());
+        }
         super::create_directory(directory)?;
-        stout::fs::write_atomic(
-            directory.join(FILE),
-            if self == Self::Closed { b"closed\n" } else { b"open\n" },
-        )
+        stout::fs::write_atomic(path, text.as_bytes())
     }
 }
 

@@ -1,5 +1,6 @@
 //! Joining and moving, before a daemon's flags are read.
 
+use std::io::ErrorKind;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -7,6 +8,7 @@ use std::time::Duration;
 use mesos_auth::{Bundle, Role};
 use mesos_authority::{Applicant, Authority, JoinError, Joined, Kind, Token};
 use stout::flags::{FlagValue, Presets};
+use stout::fs::reserve::is_full;
 
 use crate::flags::NetworkFlags;
 use crate::network::source_toward;
@@ -36,6 +38,8 @@ pub(in crate::security) fn secure_directory(flags: &Presets<'_>, role: Role) -> 
 /// Fails if the token is invalid or refused.
 pub fn prepare(flags: &mut Presets<'_>, role: Role, note: fn(&str)) -> Result<(), String> {
     let Some(work_dir) = flags.get("work_dir").map(PathBuf::from) else { return Ok(()) };
+    // A new certificate may have to be stored on a full disk.
+    let _reserve = crate::reserve::open(&work_dir, role);
     let is_secure = flags.get("profile").is_some_and(|profile| profile == "secure");
     let directory =
         if is_secure { secure_directory(flags, role) } else { Some(gate::directory(&work_dir, role)) };
@@ -154,7 +158,17 @@ async fn resume(
     if is_usable { Ok(joined) } else { persist(note, async || applicant.refresh().await).await }
 }
 
-/// Repeats an attempt while the master is unreachable.
+/// Returns whether an error ends without the user's help. The daemon must not exit with the status for an invalid flag
+/// then, after which its service manager would not restart it.
+fn is_passing(error: &JoinError) -> bool {
+    match error {
+        JoinError::Unreachable { .. } => true,
+        JoinError::File(error) => is_full(error) || error.kind() == ErrorKind::ReadOnlyFilesystem,
+        _ => false,
+    }
+}
+
+/// Repeats an attempt while the master is unreachable, or the disk is full or read-only.
 async fn persist(
     note: fn(&str),
     attempt: impl AsyncFn() -> Result<Joined, JoinError>,
@@ -162,11 +176,12 @@ async fn persist(
     let (mut wait, mut reported) = (RETRY_WAIT_MIN, String::new());
     loop {
         match attempt().await {
-            Err(error @ JoinError::Unreachable { .. }) if error.to_string() != reported => {
-                reported = error.to_string();
-                note(&format!("warning: waiting for a certificate: {reported}"));
+            Err(error) if is_passing(&error) => {
+                if error.to_string() != reported {
+                    reported = error.to_string();
+                    note(&format!("warning: waiting for a certificate: {reported}"));
+                }
             }
-            Err(JoinError::Unreachable { .. }) => {}
             outcome => return outcome,
         }
         tokio::time::sleep(wait).await;
