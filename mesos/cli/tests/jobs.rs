@@ -3,6 +3,7 @@
 mod commands;
 mod console;
 mod failover;
+mod full_disk;
 mod getting_started;
 mod groups;
 mod hidden_state;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use libprocess::http::{Method, Operation, Reply, Request, Response, Route};
+use libprocess::metrics::{Described, PullGauge};
 use libprocess::{Context, Process};
 use mesos_access::{Action, Object};
 use mesos_api::media::JSON;
@@ -10,7 +11,7 @@ use mesos_auth::{Authorizer, Role, subject_of};
 use mesos_daemon::operations::{GET, POST, get_json, post_json};
 use mesos_daemon::requests::{self, Audit};
 use mesos_daemon::security::effective_flags;
-use mesos_daemon::webui;
+use mesos_daemon::{monitoring, process_metrics, webui};
 use mesos_discovery::DEAD_PORTS_HEADER;
 use mesos_job_api::spec::FILE_BYTES_MAX;
 use mesos_job_api::view::{DrainQuery, Endpoint, Status};
@@ -39,10 +40,16 @@ pub(crate) struct Api {
     pub(crate) server: Server,
     pub(crate) authorizer: Arc<dyn Authorizer>,
     pub(crate) flags: Arc<Flags>,
+    /// The metrics under `process/`, which exist for as long as this does.
+    pub(crate) gauges: Arc<Vec<PullGauge>>,
 }
 
 impl Process for Api {
     fn initialize(&mut self, cx: &mut Context<Self>) {
+        let is_of_process = |row: &Described| row.name.starts_with("process/");
+        let rows: Vec<_> = monitoring::METRICS.iter().copied().filter(is_of_process).collect();
+        cx.node().metrics().describe(&rows);
+        self.gauges = Arc::new(process_metrics::register(cx.node(), Some(&self.flags.work_dir)));
         let health = Route::new("health").help("Returns 200 OK if the job server is running.");
         cx.serve_with(health.operations(&[GET]), |_| Response::ok());
         let server = self.server.clone();

@@ -6,8 +6,8 @@ use std::time::Duration;
 use futures::future::select;
 use libprocess::{Clock, Future, FutureError};
 use mesos_jobs::{Entry, Scheduler, State};
-use mesos_log::{Log, Reader, Writer};
-use tracing::debug;
+use mesos_log::{Log, Reader, Stall, Writer};
+use tracing::{debug, warn};
 
 const CATCHUP_INTERVAL: Duration = Duration::from_secs(1);
 /// The time without a quorum after which the leader gives way.
@@ -30,6 +30,8 @@ pub(crate) enum JournalError {
     Write(#[source] FutureError),
     #[error("timed out waiting for a quorum of servers")]
     NoQuorum,
+    #[error("timed out writing the log: {0}")]
+    Stalled(Stall),
     #[error("another server has taken over the log")]
     Deposed,
 }
@@ -43,6 +45,7 @@ pub(crate) enum Readability {
 
 /// The leader's end of the log.
 pub(crate) struct Journal {
+    log: Log,
     writer: Writer,
     clock: Clock,
     /// The bytes that may be appended before the next snapshot.
@@ -65,17 +68,30 @@ pub(crate) async fn take_over(
     select(elected, pin!(replay.follow(&clock))).await;
     let writer = log.writer();
     let end = loop {
-        if let Some(end) = with_quorum(&clock, writer.start()).await? {
+        if let Some(end) = with_quorum(&log, &clock, writer.start()).await? {
             break end;
         }
     };
     replay.read_to(end).await?;
-    Ok((replay.state, Journal { writer, clock, budget: COMPACTION_MIN }))
+    Ok((replay.state, Journal { log, writer, clock, budget: COMPACTION_MIN }))
 }
 
-async fn with_quorum(clock: &Clock, operation: Future<Option<u64>>) -> Result<Option<u64>, JournalError> {
-    let outcome = clock.timeout(QUORUM_TIMEOUT, operation).await.ok_or(JournalError::NoQuorum)?;
-    outcome.map_err(JournalError::Write)
+/// Gives up after [`QUORUM_TIMEOUT`], so that another server can lead. The only server waits for its stalled disk.
+async fn with_quorum(
+    log: &Log,
+    clock: &Clock,
+    mut operation: Future<Option<u64>>,
+) -> Result<Option<u64>, JournalError> {
+    loop {
+        if let Some(outcome) = clock.timeout(QUORUM_TIMEOUT, &mut operation).await {
+            return outcome.map_err(JournalError::Write);
+        }
+        match log.stall_within(QUORUM_TIMEOUT) {
+            Some(stall) if stall.is_only_replica => warn!("the log is unavailable: {stall}; waiting"),
+            Some(stall) => return Err(JournalError::Stalled(stall)),
+            None => return Err(JournalError::NoQuorum),
+        }
+    }
 }
 
 struct Replay {
@@ -151,7 +167,8 @@ impl Journal {
         entry: &Entry,
         scheduler: &Scheduler,
     ) -> impl std::future::Future<Output = Result<Option<u64>, JournalError>> + use<> {
-        let is_snapshot = self.budget == 0;
+        // On a full disk, a snapshot would use up reserved space and free none.
+        let is_snapshot = self.budget == 0 && self.log.full_disk().is_none();
         let data = if is_snapshot { scheduler.snapshot().encode() } else { entry.encode() };
         self.budget = if is_snapshot {
             3 * data.len() + COMPACTION_MIN
@@ -159,9 +176,9 @@ impl Journal {
             self.budget.saturating_sub(data.len() + ENTRY_OVERHEAD)
         };
         let appended = self.writer.append(data);
-        let clock = self.clock.clone();
+        let (log, clock) = (self.log.clone(), self.clock.clone());
         async move {
-            let position = with_quorum(&clock, appended).await?.ok_or(JournalError::Deposed)?;
+            let position = with_quorum(&log, &clock, appended).await?.ok_or(JournalError::Deposed)?;
             Ok(is_snapshot.then_some(position))
         }
     }

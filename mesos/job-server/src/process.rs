@@ -137,7 +137,11 @@ impl ServerProcess {
         change: Change,
         allowed: Permission<'_>,
     ) -> Result<(Rollout, Future<()>), Rejection> {
+        self.watch_disk(cx);
         let Role::Leader(leader) = &mut self.role else { return Err(Rejection::Standby(self.other_leader)) };
+        if let Some(stall) = self.parts.log.stall_within(Duration::ZERO).filter(|it| it.is_only_replica) {
+            return Err(Rejection::Stalled(stall));
+        }
         let rollout = leader
             .scheduler
             .change_by(author, name, change, allowed, cx.now())
@@ -319,7 +323,17 @@ impl ServerProcess {
         }
     }
 
+    /// Tells the model whether the log lives on its reserved space.
+    fn watch_disk(&mut self, cx: &mut Context<Self>) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        let directory = self.parts.log.full_disk().map(|directory| directory.display().to_string());
+        if leader.scheduler.set_full_disk(directory, cx.now()) {
+            leader.step_by(cx.now(), cx);
+        }
+    }
+
     fn tick(&mut self, cx: &mut Context<Self>) {
+        self.watch_disk(cx);
         self.resign_if_cut_off(cx);
         let Role::Leader(leader) = &mut self.role else {
             self.gauges.remove_jobs();

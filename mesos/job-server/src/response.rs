@@ -20,7 +20,9 @@ pub(crate) fn error(code: ErrorCode, text: impl Into<String>) -> Response {
         ErrorCode::VolumeChange | ErrorCode::InvalidFile | ErrorCode::InvalidRequest => {
             Response::bad_request(text)
         }
-        ErrorCode::NoLeader => Response::service_unavailable(text),
+        ErrorCode::NoLeader | ErrorCode::DiskFull | ErrorCode::DiskStalled => {
+            Response::service_unavailable(text)
+        }
         ErrorCode::Interrupted | ErrorCode::Internal => Response::internal_server_error(text),
     };
     response.with_header(ErrorCode::HEADER, code.as_str())
@@ -38,6 +40,9 @@ pub(crate) fn reject(request: &Request, rejection: Rejection) -> Response {
             Response::temporary_redirect(&format!("//{leader}{}", requests::target(&request.path, request)))
         }
         Rejection::Standby(None) => error(ErrorCode::NoLeader, "No leader elected"),
+        Rejection::Stalled(stall) => {
+            error(ErrorCode::DiskStalled, format!("the job server cannot store changes, because {stall}"))
+        }
         Rejection::Interrupted => error(
             ErrorCode::Interrupted,
             "the leader stopped, and the change may not be stored: check the job's status",
@@ -47,6 +52,7 @@ pub(crate) fn reject(request: &Request, rejection: Rejection) -> Response {
                 Error::NotFound(_) => ErrorCode::JobNotFound,
                 Error::Forbidden { .. } => ErrorCode::Forbidden,
                 Error::VolumeChange(_) => ErrorCode::VolumeChange,
+                Error::DiskFull(_) => ErrorCode::DiskFull,
                 Error::Invalid(_) | Error::LogNotChecked(_) => ErrorCode::InvalidRequest,
                 Error::Field(problem) => return invalid_field(&problem),
             };

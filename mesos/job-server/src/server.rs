@@ -14,7 +14,7 @@ use mesos_coordination::{Election, MasterContender};
 use mesos_job_api::view::AgentWait;
 use mesos_job_api::{Change, Rollout, Spec};
 use mesos_jobs::{Entry, Error, Scheduler};
-use mesos_log::Log;
+use mesos_log::{Log, Stall};
 use mesos_modules::AccessModules;
 use stout::Time;
 
@@ -59,6 +59,8 @@ pub enum Rejection {
     Standby(Option<SocketAddr>),
     /// The model rejected the request.
     Invalid(Error),
+    /// The disk of the only server does not respond, so no change can be stored.
+    Stalled(Stall),
     /// The server stopped, and the change may or may not be stored.
     Interrupted,
 }
@@ -112,7 +114,8 @@ impl Server {
         let authorizer = access::guard(node, flags, modules)?;
         access::synchronize(node, flags)?;
         let server = Self::start_with(node, Parts { has_own_agents, ..flags.parts(node)? });
-        node.spawn_as(api::ID, Api { server: server.clone(), authorizer, flags: Arc::new(flags.clone()) })?;
+        let (flags, gauges) = (Arc::new(flags.clone()), Arc::default());
+        node.spawn_as(api::ID, Api { server: server.clone(), authorizer, flags, gauges })?;
         Ok(server)
     }
 

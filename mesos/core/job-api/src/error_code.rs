@@ -15,6 +15,10 @@ pub enum ErrorCode {
     InvalidRequest,
     /// No server leads. The request was not processed.
     NoLeader,
+    /// The leader's disk is full, and the change would add work. It was not processed.
+    DiskFull,
+    /// The disk of the only server does not respond. The change was not processed.
+    DiskStalled,
     /// The leader stopped, and a change may or may not be stored.
     Interrupted,
     /// The server has failed to process the request.
@@ -39,6 +43,8 @@ impl ErrorCode {
             Self::InvalidFile => "invalid_file",
             Self::InvalidRequest => "invalid_request",
             Self::NoLeader => "no_leader",
+            Self::DiskFull => "disk_full",
+            Self::DiskStalled => "disk_stalled",
             Self::Interrupted => "interrupted",
             Self::Internal => "internal",
         }

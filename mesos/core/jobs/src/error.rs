@@ -25,6 +25,12 @@ pub enum Error {
     /// The verdict needs the master's inventory, which the server has not read yet. Another attempt may succeed.
     #[error("{0}")]
     LogNotChecked(String),
+    /// The change adds work, and the disk of this directory is full.
+    #[error(
+        "the disk of the job server's directory {0} is full: until it has room again, the server accepts no change \
+         that adds work, but jobs can be stopped and scaled down"
+    )]
+    DiskFull(String),
     /// The request is impossible.
     #[error("{0}")]
     Invalid(String),

@@ -369,11 +369,20 @@ impl Instance {
             self.wait = Wait::Nothing;
             return;
         }
+        let pause = self.extra_backoff(step.is_disk_full);
         match self.wait {
-            Wait::Backoff { until } if until > step.now => step.wake_at(until),
+            Wait::Backoff { until } if until + pause > step.now => step.wake_at(until + pause),
             Wait::Nothing | Wait::Backoff { .. } => self.wait = Wait::Offer { since: step.now },
             Wait::Offer { .. } => {}
         }
+    }
+
+    /// Returns how much later than by its restart policy the instance restarts. Every restart writes to the log, so a
+    /// crash loop would use up the space that is reserved for a full disk.
+    pub(crate) fn extra_backoff(&self, is_disk_full: bool) -> Duration {
+        const FAILURES_MIN: u32 = 3;
+        const PAUSE: Duration = Duration::from_mins(10);
+        if is_disk_full && self.failures >= FAILURES_MIN { PAUSE } else { Duration::ZERO }
     }
 
     /// Makes a pending instance ask for offers again, because those that were declined may suit it now.

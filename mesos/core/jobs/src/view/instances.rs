@@ -155,8 +155,13 @@ impl Scheduler {
             (Some(Outcome::Failed), _) => base
                 .with(InstanceState::Failed, Reason::Problem(format!("no retries left after {last_exit}"))),
             (None, Wait::Backoff { until }) => {
-                let seconds = (until.max(now) - now).as_secs() + 1;
-                base.with(InstanceState::Backoff, Reason::Backoff { seconds, problem: last_exit })
+                let pause = instance.extra_backoff(self.full_disk.is_some());
+                let seconds = ((until + pause).max(now) - now).as_secs() + 1;
+                let problem = match pause.is_zero() {
+                    true => last_exit,
+                    false => format!("{last_exit}; restarts are rare while the job server's disk is full"),
+                };
+                base.with(InstanceState::Backoff, Reason::Backoff { seconds, problem })
             }
             (None, Wait::Offer { .. }) => {
                 base.with(InstanceState::Pending, self.obstacle(job, key, instance, now))

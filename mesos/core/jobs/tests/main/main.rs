@@ -1,11 +1,13 @@
 //! Tests of the job model through its public interface.
 
 mod canaries;
+mod conditions;
 mod discovery;
 mod door;
 mod drain_lock;
 mod editions;
 mod file;
+mod full_disk;
 mod groups;
 mod harness;
 mod healthy_tasks;
