@@ -14,6 +14,7 @@ pub(super) mod receive;
 pub(super) mod response_body;
 pub(super) mod service;
 pub(super) mod transfer_rate;
+pub(super) mod unsent;
 
 use std::io;
 use std::net::SocketAddr;

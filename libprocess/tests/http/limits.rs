@@ -183,6 +183,45 @@ async fn unread_response_times_out() {
     assert!(raw.rest().await.len() < 50_000_000);
 }
 
+const LARGE_REQUEST: &str = "GET /len?n=8000000 HTTP/1.1\r\nHost: h\r\n\r\n";
+
+#[tokio::test]
+async fn stalled_reader_is_disconnected_to_make_room_for_another() {
+    let server = Server::with(limits(|limits| {
+        limits.stalled_responses_bytes_max = 0;
+        limits.stalled_after = SHORT;
+    }))
+    .await;
+    let (mut first, mut second) = (server.raw().await, server.raw().await);
+    first.send(LARGE_REQUEST).await;
+    second.send(LARGE_REQUEST).await;
+    let either_is_reset = async {
+        tokio::select! {
+            _ = first.0.get_ref().ready(Interest::ERROR) => true,
+            _ = second.0.get_ref().ready(Interest::ERROR) => false,
+        }
+    };
+    let mut kept = if timeout(TIMEOUT, either_is_reset).await.unwrap() { second } else { first };
+    assert_eq!(kept.ask("").await.1.len(), 8_000_000);
+}
+
+#[tokio::test]
+async fn large_response_is_refused_until_others_have_been_read() {
+    let server = Server::with(limits(|limits| limits.responses_bytes_max = 0)).await;
+    let mut readers = Vec::new();
+    for _ in 0..4 {
+        let mut reader = server.raw().await;
+        reader.send(LARGE_REQUEST).await;
+        reader.0.get_ref().readable().await.unwrap();
+        readers.push(reader);
+    }
+    let mut late = server.raw().await;
+    assert_eq!(late.ask(LARGE_REQUEST).await.0.status, "503 Service Unavailable");
+    late.assert_kept_open().await;
+    assert_eq!(readers[0].ask("").await.1.len(), 8_000_000);
+    assert_eq!(late.ask(LARGE_REQUEST).await.1.len(), 8_000_000);
+}
+
 #[tokio::test]
 async fn handler_is_canceled_after_the_half_close_timeout() {
     let server = Server::with(limits(|limits| limits.half_closed_wait_max = SHORT)).await;

@@ -51,6 +51,11 @@ impl Parts {
         self.0.left == 0
     }
 
+    /// Returns all buffers, including those that have been sent.
+    pub(in crate::http) fn buffers(&self) -> Arc<[Bytes]> {
+        Arc::clone(&self.0.parts)
+    }
+
     /// Polls for the next chunk of the body.
     pub(in crate::http) fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Option<Bytes>> {
         let progress = &mut *self.0;

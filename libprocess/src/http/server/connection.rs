@@ -23,6 +23,7 @@ use crate::http::messages::{End, Messages};
 use crate::http::server::budget::Budget;
 use crate::http::server::peer::{Peer, Transport, Upgraded};
 use crate::http::server::receive::Receiver;
+use crate::http::server::unsent::Ledger;
 use crate::http::{Limits, Service};
 use crate::tls::Session;
 
@@ -41,6 +42,7 @@ pub(crate) struct Server {
     pub(in crate::http) service: Arc<dyn Service>,
     pub(in crate::http) limits: Limits,
     pub(in crate::http) budget: Budget,
+    pub(in crate::http) unsent: Ledger,
     pub(in crate::http) delivery_order: Arc<DeliveryOrder>,
     /// Without it, offers of the duplex protocol are ignored.
     pub(crate) duplex: OnceLock<Arc<dyn DuplexService>>,
@@ -49,7 +51,9 @@ pub(crate) struct Server {
 impl Server {
     pub(crate) fn new(service: Arc<dyn Service>, limits: Limits) -> Arc<Self> {
         let budget = Budget::new(limits.bodies_bytes_max);
-        Arc::new(Self { service, limits, budget, delivery_order: Arc::default(), duplex: OnceLock::new() })
+        let unsent = Ledger::new(&limits);
+        let delivery_order = Arc::default();
+        Arc::new(Self { service, limits, budget, unsent, delivery_order, duplex: OnceLock::new() })
     }
 }
 

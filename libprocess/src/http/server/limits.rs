@@ -61,6 +61,17 @@ pub struct Limits {
     pub bodies_bytes_max: usize,
     /// The write timeout. A peer that accepts no response data for this long is disconnected.
     pub write_wait_max: Duration,
+    /// The memory budget for responses that their clients have not read yet, or four times the largest of them
+    /// if that is more. A response that does not fit is replaced with 503, although its handler has run.
+    ///
+    /// Responses of up to 64 KiB are not counted, nor are streams, which their [pipes](crate::http::pipe)
+    /// bound. A buffer that several responses share counts once.
+    pub responses_bytes_max: usize,
+    /// The part of [`responses_bytes_max`](Self::responses_bytes_max) that stalled responses may hold. When
+    /// one more stalls, the clients that have been stalled longest are disconnected to make room for it.
+    pub stalled_responses_bytes_max: usize,
+    /// The time after which a response counts as stalled if its client accepts no data.
+    pub stalled_after: Duration,
     /// The time allowed for a response after the peer has half-closed the connection.
     pub half_closed_wait_max: Duration,
     /// The grace period for responses in flight when the server shuts down.
@@ -88,6 +99,9 @@ impl Default for Limits {
             message_bytes_max: MESSAGE_BYTES_MAX,
             bodies_bytes_max: BODIES_BYTES_MAX,
             write_wait_max: Duration::from_secs(120),
+            responses_bytes_max: 256 << 20,
+            stalled_responses_bytes_max: 64 << 20,
+            stalled_after: Duration::from_secs(2),
             half_closed_wait_max: Duration::from_secs(30),
             shutdown_wait_max: Duration::from_secs(1),
             tcp_keepalive: KEEPALIVE_TIME,

@@ -30,6 +30,7 @@ use tokio::time::{Instant, Sleep, sleep_until};
 
 use crate::http::Limits;
 use crate::http::body::pipe::{PipeError, Watch};
+use crate::http::server::unsent::Charge;
 use crate::http::{Certificate, Inbound};
 use idle::IdlePolicy;
 pub(crate) use raw::RawStream;
@@ -39,8 +40,9 @@ pub(in crate::http) use upgrade::Upgraded;
 /// The maximum number of bytes read ahead in order to detect the end of the connection behind them.
 const AHEAD_BYTES_MAX: usize = 16 << 10;
 
-/// The limit on unsent stream data in the kernel. By default the kernel buffers megabytes for each stalled
-/// peer, which no limit of the server accounts for.
+/// The limit on unsent data of a stream or large response in the kernel. By default the kernel buffers
+/// megabytes for each stalled peer, which no limit of the server accounts for, and which hide the progress of
+/// a slow one.
 #[cfg(target_os = "linux")]
 const UNSENT_BYTES_MAX: u32 = 32 << 10;
 
@@ -173,6 +175,8 @@ struct State {
     sending: Sending,
     /// The streaming body that is being sent, if any.
     stream: Option<Watch>,
+    /// The large response that is being sent, if any.
+    unsent: Option<Box<Unsent>>,
     head_timer: Deadline,
     /// Whether `head_timer` has expired.
     head_is_late: bool,
@@ -180,6 +184,12 @@ struct State {
     idle: IdlePolicy,
     /// Present once the connection speaks another protocol.
     upgrade: Option<Box<Upgrade>>,
+}
+
+struct Unsent {
+    charge: Charge,
+    /// Whether hyper has taken the whole body. Its last chunk keeps the buffer alive until the next flush.
+    is_queued: bool,
 }
 
 /// The phase of the request cycle on a connection.
@@ -224,6 +234,7 @@ impl Peer {
             receiving: Receiving::Open,
             sending: Sending::Open,
             stream: None,
+            unsent: None,
             head_timer: Deadline::new(limits.head_wait_max),
             head_is_late: false,
             write_timer: Deadline::new(limits.write_wait_max),
@@ -401,6 +412,9 @@ impl State {
         match write(Pin::new(&mut self.transport), context) {
             Poll::Ready(Ok(bytes)) => {
                 self.write_timer.stop();
+                if let Some(unsent) = &mut self.unsent {
+                    unsent.charge.moved();
+                }
                 Poll::Ready(Ok(bytes))
             }
             Poll::Ready(Err(error)) if self.upgrade.is_some() => Poll::Ready(Err(error)),
@@ -409,6 +423,9 @@ impl State {
                 Poll::Ready(Ok(length))
             }
             Poll::Pending => {
+                if self.unsent.as_mut().is_some_and(|unsent| unsent.charge.poll_evicted(context).is_ready()) {
+                    return Poll::Ready(Err(timed_out("too many peers are not reading their responses")));
+                }
                 self.write_timer.start();
                 if self.write_timer.poll_passed(context).is_pending() {
                     return Poll::Pending;
@@ -437,12 +454,22 @@ impl Exchange {
         state.transport.limit_send_buffer();
         state.stream = Some(stream);
     }
+
+    /// Keeps the charge for the response until it has been sent.
+    pub(in crate::http) fn holds(&self, charge: Charge) {
+        let mut state = self.0.0.lock();
+        state.transport.limit_send_buffer();
+        state.unsent = Some(Box::new(Unsent { charge, is_queued: false }));
+    }
 }
 
 impl Drop for Exchange {
     fn drop(&mut self) {
         let mut state = self.0.0.lock();
         state.stream = None;
+        if let Some(unsent) = &mut state.unsent {
+            unsent.is_queued = true;
+        }
         state.phase = Phase::Idle;
     }
 }
@@ -561,6 +588,7 @@ impl AsyncWrite for Peer {
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
+        state.unsent.take_if(|unsent| unsent.is_queued);
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(()));
         }

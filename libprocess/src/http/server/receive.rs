@@ -26,7 +26,7 @@ use crate::http::server::budget::{Exhausted, Share, UNCOUNTED_BYTES_MAX};
 use crate::http::server::client_key::ClientKey;
 use crate::http::server::connection::Server;
 use crate::http::server::peer::Peer;
-use crate::http::server::response_body::{ResponseBody, compress, finish};
+use crate::http::server::response_body::{ResponseBody, charge, compress, finish};
 use crate::http::server::transfer_rate::{TooSlow, TransferRate};
 use crate::http::server::{cross_site, host};
 use crate::http::{
@@ -135,6 +135,7 @@ impl Receiver {
                 Err(Rejection::Gone) => return Err(Gone),
             };
             let response = if compresses { compress(response).await } else { response };
+            let response = charge(response, &this.server.unsent, &exchange);
             let close = close || streamed.as_ref().is_some_and(|body| !body.is_read());
             if may_upgrade && response.status == StatusCode::SWITCHING_PROTOCOLS {
                 this.peer.upgrade();

@@ -1,4 +1,4 @@
-//! Response compression and conversion to hyper's response type.
+//! Response compression, accounting and conversion to hyper's response type.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -8,14 +8,17 @@ use bytes::Bytes;
 use hyper::StatusCode;
 use hyper::body::{Body as _, Frame, SizeHint};
 use hyper::header::{
-    CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, HeaderValue, TRANSFER_ENCODING, VARY,
+    CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, HeaderValue, RETRY_AFTER,
+    TRANSFER_ENCODING, VARY,
 };
 
 use crate::http::body::gzip;
 use crate::http::body::pipe::PipeError;
 use crate::http::body::reader::Shared as Streamed;
+use crate::http::server::budget::UNCOUNTED_BYTES_MAX;
 use crate::http::server::peer::Exchange;
-use crate::http::{Body, Response};
+use crate::http::server::unsent::Ledger;
+use crate::http::{Body, Parts, Response};
 
 /// A streaming response checks whether the peer has disconnected whenever the stream is idle, and otherwise
 /// once per this many chunks.
@@ -47,6 +50,26 @@ fn weaken_tag(response: &mut Response) {
     {
         *tag = weak;
     }
+}
+
+/// Charges a large response to the ledger until it has been sent, or replaces it if there is no room.
+pub(in crate::http) fn charge(mut response: Response, unsent: &Ledger, exchange: &Exchange) -> Response {
+    // hyper would copy a single buffer for a TLS connection, and keep that memory until the connection ends.
+    if let Body::Full(whole) = &response.body
+        && whole.len() > UNCOUNTED_BYTES_MAX
+    {
+        response.body = Body::Parts(Parts::from_iter([whole.clone()]));
+    }
+    let Body::Parts(parts) = &response.body else { return response };
+    if parts.len() <= UNCOUNTED_BYTES_MAX as u64 {
+        return response;
+    }
+    let Some(charge) = unsent.charge(parts.buffers()) else {
+        let text = "too much response data is waiting for other clients to read it; try again later";
+        return Response::service_unavailable(text).with_header(RETRY_AFTER, "1");
+    };
+    exchange.holds(charge);
+    response
 }
 
 /// Converts a response for hyper, which adds the date and length headers.

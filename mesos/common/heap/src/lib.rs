@@ -12,6 +12,8 @@
 //! # fn main() { assert_eq!(vec![7; 1000].len(), 1000); }
 //! ```
 
+mod os;
+
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::ffi::{c_int, c_long};
 use std::io::{self, Read};
@@ -56,16 +58,21 @@ impl Heap {
         Self { choice: AtomicU8::new(UNDECIDED) }
     }
 
-    /// In a master, starts a thread that returns free memory to the OS every 30 seconds.
+    /// Makes a daemon return free memory to the OS.
     ///
-    /// Otherwise the next thread to allocate does the purging and stalls for 10 ms or more per gigabyte, and
-    /// an idle master never releases its memory.
+    /// In a master, it starts a thread that does so every 30 seconds. Otherwise the next thread to allocate does
+    /// the purging and stalls for 10 ms or more per gigabyte, and an idle master never releases its memory.
+    /// Other daemons return each large block when it is freed.
     ///
     /// # Errors
     ///
     /// Fails if the thread cannot be spawned.
     pub fn purge_in_background(&self) -> io::Result<()> {
-        let delay = if self.is_mimalloc() { mi_option_get(PURGE_DELAY) } else { 0 };
+        if !self.is_mimalloc() {
+            os::return_large_blocks();
+            return Ok(());
+        }
+        let delay = mi_option_get(PURGE_DELAY);
         // A shorter delay means purging almost immediately, and a negative one means never.
         if let Ok(millis @ 1_000..) = u64::try_from(delay) {
             thread::Builder::new().name("heap".to_owned()).spawn(move || {
