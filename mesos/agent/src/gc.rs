@@ -1,6 +1,7 @@
 //! Garbage collection of sandboxes and checkpoints, in an actor separate from the agent's.
 
 mod overflow;
+mod trim;
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -11,11 +12,12 @@ use libprocess::metrics::{Counter, Gauge};
 use libprocess::{Context, Future, Node, Pid, Process, Promise, Time};
 use mesos_containerizer_api::StandaloneSandboxes;
 use mesos_daemon::files::Files;
-use mesos_workload::Garbage;
-use mesos_workload::gc::{Schedule, max_age};
+use mesos_workload::gc::{FAILURE_SPARED, Schedule, Spared, max_age};
+use mesos_workload::{Garbage, Layout};
 use overflow::Overflow;
 use tracing::{info, warn};
 
+use crate::disk_watch::level;
 use crate::flags::AgentFlags;
 use crate::metrics::{counter, gauge};
 use crate::os::remove_sandbox;
@@ -32,7 +34,7 @@ pub(crate) struct GcOptions {
     pub(crate) delay: Duration,
     /// `--gc_disk_headroom`.
     pub(crate) headroom: f64,
-    /// `--disk_watch_interval`.
+    /// `--disk_watch_interval`, after which a failed access to the schedule on disk is repeated.
     pub(crate) watch_interval: Duration,
     /// `--work_dir`. Nothing outside of it is ever removed.
     pub(crate) work_dir: PathBuf,
@@ -53,6 +55,8 @@ impl GarbageCollector {
             max_age: options.delay,
             options,
             schedule: Schedule::new(),
+            spared: Spared::default(),
+            on_idle: Vec::new(),
             aging: HashMap::new(),
             requests: 0,
             overflow: Overflow::default(),
@@ -87,9 +91,19 @@ impl GarbageCollector {
         self.pid.tell(move |gc, cx| gc.restore(cx, paths));
     }
 
-    /// Schedules paths for removal once they are old enough.
-    pub(crate) fn collect(&self, garbage: Vec<Garbage>) {
-        self.pid.tell(move |gc, cx| gc.collect(cx, garbage));
+    /// Schedules paths for removal once they are old enough. Fresh sandboxes keep their output for `spared`.
+    pub(crate) fn collect(&self, garbage: Vec<Garbage>, spared: Duration) {
+        self.pid.tell(move |gc, cx| gc.collect(cx, garbage, spared));
+    }
+
+    /// Removes what is too old for a disk with this usage, from 0 to 1. Resolves when no removal is in progress.
+    pub(crate) fn adapt_to(&self, usage: f64) -> Future<()> {
+        self.pid.ask_future(move |gc, cx| gc.adapt_to(cx, usage))
+    }
+
+    /// Removes everything but the output from the spared sandboxes, and from those of `ended` runs.
+    pub(crate) fn trim(&self, ended: Vec<PathBuf>) -> Future<()> {
+        self.pid.ask_future(move |gc, cx| gc.trim(cx, ended))
     }
 
     /// Cancels the scheduled removal of paths. The future resolves once none of them is being removed.
@@ -111,6 +125,10 @@ struct GcProcess {
     options: GcOptions,
     max_age: Duration,
     schedule: Schedule,
+    /// The paths that join the schedule later.
+    spared: Spared,
+    /// Callers that wait until no removal is in progress.
+    on_idle: Vec<Promise<()>>,
     overflow: Overflow,
     /// Passes those of the paths that are not in use to `restore`.
     return_unused: Box<dyn Fn(Vec<PathBuf>) + Send>,
@@ -134,23 +152,20 @@ impl Process for GcProcess {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         self.clear_overflow(cx);
-        self.watch_disk(cx);
     }
 }
 
 impl GcProcess {
-    fn collect(&mut self, cx: &mut Context<Self>, garbage: Vec<Garbage>) {
+    fn collect(&mut self, cx: &mut Context<Self>, garbage: Vec<Garbage>, spared: Duration) {
         self.requests += 1;
         let request = self.requests;
         let garbage: Vec<Garbage> =
             garbage.into_iter().filter(|garbage| is_below(&garbage.path, &self.options.work_dir)).collect();
         self.aging.extend(garbage.iter().map(|garbage| (garbage.path.clone(), request)));
         // Reading file ages blocks.
-        let aged = move || -> Vec<(PathBuf, Option<Duration>)> {
-            garbage.into_iter().map(|garbage| (garbage.path.clone(), age(&garbage))).collect()
-        };
+        let aged = move || -> Vec<_> { garbage.into_iter().map(|it| (age(&it), it)).collect() };
         cx.run_blocking(aged, move |gc, cx, aged| {
-            for (path, age) in aged {
+            for (age, Garbage { path, fresh }) in aged {
                 // The path may have been reused in the meantime.
                 if gc.aging.get(&path) != Some(&request) {
                     continue;
@@ -159,7 +174,14 @@ impl GcProcess {
                 let Some(age) = age else { continue };
                 let wait = gc.options.delay.saturating_sub(age);
                 info!(path = %path.display(), ?wait, "scheduling for removal");
-                gc.schedule.insert(path, cx.now() + wait);
+                // How an earlier agent's tasks have ended is not known.
+                let spared = if fresh { spared } else { FAILURE_SPARED.saturating_sub(age) };
+                if spared.is_zero() || !path.starts_with(Layout::new(&gc.options.work_dir).agents()) {
+                    gc.schedule.insert(path, cx.now() + wait);
+                } else {
+                    gc.schedule.keep(&path);
+                    gc.spared.insert(path, cx.now() + spared, cx.now() + wait);
+                }
             }
             gc.advance(cx);
         });
@@ -168,6 +190,7 @@ impl GcProcess {
     fn keep(&mut self, paths: Vec<PathBuf>) -> Future<()> {
         paths.iter().for_each(|path| {
             self.schedule.keep(path);
+            self.spared.keep(path);
             self.aging.remove(path);
         });
         self.count();
@@ -184,6 +207,7 @@ impl GcProcess {
     /// Starts all work that is due.
     fn advance(&mut self, cx: &mut Context<Self>) {
         let horizon = self.horizon.max(cx.now());
+        self.spared.release(cx.now(), &mut self.schedule);
         let due = self.schedule.take_due(horizon);
         self.remove(cx, due);
         if self.next_reload().is_some_and(|time| time <= horizon) {
@@ -192,10 +216,13 @@ impl GcProcess {
         self.spill(cx);
         self.count();
         self.rearm(cx);
+        if self.removing.is_empty() {
+            self.on_idle.drain(..).for_each(|promise| promise.set(()));
+        }
     }
 
     fn rearm(&mut self, cx: &mut Context<Self>) {
-        let next = self.schedule.next().into_iter().chain(self.next_reload()).min();
+        let next = [self.schedule.next(), self.spared.next(), self.next_reload()].into_iter().flatten().min();
         if next == self.wake.as_ref().map(|(time, _)| *time) {
             return;
         }
@@ -246,29 +273,43 @@ impl GcProcess {
         }
     }
 
-    fn watch_disk(&mut self, cx: &mut Context<Self>) {
-        let work_dir = self.options.work_dir.clone();
-        cx.run_blocking(
-            move || disk_usage(&work_dir),
-            |gc, cx, usage| {
-                match usage {
-                    Ok(usage) => {
-                        gc.max_age = max_age(gc.options.delay, gc.options.headroom, usage);
-                        gc.horizon = cx.now() + gc.options.delay.saturating_sub(gc.max_age);
-                    }
-                    Err(reason) => warn!(path = %gc.options.work_dir.display(), %reason, "failed to determine disk usage"),
-                }
-                gc.overflow.has_failed = false;
-                gc.advance(cx);
-                let wait = gc.options.watch_interval;
-                cx.delay(wait, |gc, cx| gc.watch_disk(cx));
-            },
-        );
+    fn adapt_to(&mut self, cx: &mut Context<Self>, usage: f64) -> Future<()> {
+        self.max_age = max_age(self.options.delay, self.options.headroom, usage);
+        self.horizon = cx.now() + self.options.delay.saturating_sub(self.max_age);
+        self.overflow.has_failed = false;
+        self.advance_until_idle(cx)
+    }
+
+    fn trim(&mut self, cx: &mut Context<Self>, ended: Vec<PathBuf>) -> Future<()> {
+        let mut paths = self.spared.take_untrimmed();
+        paths.extend(ended);
+        // A directory that is about to be used again waits for this, as it does for a removal.
+        paths.retain(|path| self.removing.insert(path.clone()));
+        let agents = Layout::new(&self.options.work_dir).agents();
+        let work = move || {
+            paths.iter().for_each(|path| trim::runs_below(&agents, path));
+            paths
+        };
+        cx.run_blocking(work, |gc, cx, paths| {
+            for path in &paths {
+                gc.removing.remove(path);
+            }
+            gc.complete_promises();
+            gc.advance(cx);
+        });
+        self.advance_until_idle(cx)
+    }
+
+    fn advance_until_idle(&mut self, cx: &mut Context<Self>) -> Future<()> {
+        let (promise, idle) = Promise::pair();
+        self.on_idle.push(promise);
+        self.advance(cx);
+        idle
     }
 
     fn count(&self) {
         if let Some(gauge) = &self.pending {
-            gauge.set((self.schedule.len() + self.overflow.len()) as f64);
+            gauge.set((self.schedule.len() + self.spared.count() + self.overflow.len()) as f64);
         }
     }
 }
@@ -280,17 +321,10 @@ pub(crate) fn standalone_sandboxes(flags: &AgentFlags) -> StandaloneSandboxes {
     StandaloneSandboxes {
         directory: work_dir.join("containers"),
         age_max: Arc::new(move || {
-            let age = max_age(delay, headroom, disk_usage(&work_dir).unwrap_or(0.0));
+            let age = max_age(delay, headroom, level(&work_dir).map_or(0.0, |level| level.usage()));
             age.max(delay.min(STANDALONE_AGE_MIN))
         }),
     }
-}
-
-/// Returns the used fraction, from 0 to 1, of the file system that contains `path`.
-pub(crate) fn disk_usage(path: &Path) -> std::io::Result<f64> {
-    let space = mesos_os::disk(path)?;
-    let (all, free) = (space.total as f64, space.free as f64);
-    Ok(if all > 0.0 { (all - free) / all } else { 0.0 })
 }
 
 fn is_below(path: &Path, work_dir: &Path) -> bool {
@@ -358,7 +392,6 @@ mod tests {
             let options = GcOptions {
                 delay: 7 * DAY,
                 headroom: 0.0,
-                // Effectively disables disk checks, because the test does not control disk usage.
                 watch_interval: 1000 * DAY,
                 work_dir: directory.path().to_owned(),
                 files: Files::start(&node, Arc::new(LocalAuthorizer::default())).unwrap(),
@@ -375,7 +408,7 @@ mod tests {
         }
 
         fn collect(&self, path: &Path) {
-            self.gc.collect(vec![Garbage { path: path.to_owned(), fresh: true }]);
+            self.gc.collect(vec![Garbage { path: path.to_owned(), fresh: true }], Duration::ZERO);
         }
 
         async fn pass(&self, duration: Duration) {
@@ -396,11 +429,35 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn full_disk_takes_old_sandboxes_and_leaves_the_output_of_a_failure() {
+        let fixture = Fixture::start().await;
+        let [old, failed] =
+            ["old", "failed"].map(|it| fixture.make(&format!("slaves/S/frameworks/F/executors/{it}/runs/C")));
+        let framework = fixture.directory.path().join("slaves/S/frameworks/F");
+        std::fs::write(failed.join("stderr"), "the cause").unwrap();
+        fixture.collect(&old);
+        fixture.gc.collect(vec![Garbage { path: failed.clone(), fresh: true }], FAILURE_SPARED);
+        fixture.pass(Duration::ZERO).await;
+        fixture.gc.collect(vec![Garbage { path: framework.clone(), fresh: true }], Duration::from_secs(1));
+        fixture.pass(FAILURE_SPARED / 2).await;
+
+        fixture.gc.adapt_to(1.0).await.unwrap();
+        assert!(!old.exists() && failed.join("below").exists());
+        fixture.gc.trim(Vec::new()).await.unwrap();
+        assert!(!failed.join("below").exists());
+        assert_eq!(std::fs::read_to_string(failed.join("stderr")).unwrap(), "the cause");
+
+        fixture.pass(FAILURE_SPARED).await;
+        fixture.gc.adapt_to(1.0).await.unwrap();
+        assert!(!framework.exists());
+    }
+
+    #[tokio::test]
     async fn path_with_a_future_mtime_is_kept_for_the_normal_delay() {
         let fixture = Fixture::start().await;
         let path = fixture.make("ahead");
         mesos_os::set_modified(&path, SystemTime::now() + 100 * DAY).unwrap();
-        fixture.gc.collect(vec![Garbage { path: path.clone(), fresh: false }]);
+        fixture.gc.collect(vec![Garbage { path: path.clone(), fresh: false }], Duration::ZERO);
         fixture.pass(6 * DAY).await;
         assert!(path.exists());
         fixture.pass(DAY).await;
@@ -431,7 +488,10 @@ mod tests {
         let paths: Vec<_> =
             numbers.chain(["reused".into()]).map(|it| fixture.directory.path().join(it)).collect();
         paths.iter().for_each(|path| std::fs::create_dir(path).unwrap());
-        fixture.gc.collect(paths.iter().map(|path| Garbage { path: path.clone(), fresh: true }).collect());
+        fixture.gc.collect(
+            paths.iter().map(|path| Garbage { path: path.clone(), fresh: true }).collect(),
+            Duration::ZERO,
+        );
         fixture.pass(DAY).await;
         paths
     }

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 use std::{fs, io};
 
 use libprocess::{Context, Time};
@@ -101,8 +102,14 @@ impl GcProcess {
 
     /// Schedules paths from a file again, by their modification times.
     pub(super) fn restore(&mut self, cx: &mut Context<Self>, mut paths: Vec<PathBuf>) {
-        paths.retain(|path| !self.aging.contains_key(path) && !self.schedule.contains(path));
-        self.collect(cx, paths.into_iter().map(|path| Garbage { path, fresh: false }).collect());
+        paths.retain(|path| {
+            !self.aging.contains_key(path) && !self.schedule.contains(path) && !self.spared.contains(path)
+        });
+        self.collect(
+            cx,
+            paths.into_iter().map(|path| Garbage { path, fresh: false }).collect(),
+            Duration::ZERO,
+        );
         self.transferred(cx, Ok(()));
     }
 

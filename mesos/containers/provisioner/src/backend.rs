@@ -7,11 +7,13 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
+use std::sync::Mutex;
 
 use serde::{Deserialize, Serialize};
 use stout::flags::FlagValue;
 
 use crate::attributes::Attributes;
+use crate::error::is_out_of_space;
 use crate::{mounts, stack};
 
 /// The value of `--image_provisioner_backend`.
@@ -77,6 +79,11 @@ impl Rootfs {
         Self { path: stem.with_extension(Self::EXTENSION) }
     }
 
+    /// Returns the directory that holds what is written to an overlay.
+    pub(crate) fn upper(&self) -> PathBuf {
+        self.path.with_extension("upper")
+    }
+
     /// Returns whether `path` is named like the root directory of a root file system.
     pub(crate) fn is_rootfs_path(path: &Path) -> bool {
         path.extension().is_some_and(|extension| extension == Self::EXTENSION)
@@ -84,8 +91,10 @@ impl Rootfs {
 }
 
 impl Backend {
-    /// Returns the best backend that works under `directory`.
+    /// Returns the best backend that works under `directory`. Fails on a full disk, where a trial proves nothing.
     pub(crate) fn best(directory: &Path) -> io::Result<Self> {
+        static ONE_TRIAL: Mutex<()> = Mutex::new(());
+        let _alone = ONE_TRIAL.lock();
         // Use a fixed path, so that if the agent is killed here, the next one cleans up.
         let trial = directory.join("trial");
         let remove = || mounts::unmount_all(&trial).and_then(|()| stout::fs::remove_dir(&trial));
@@ -93,9 +102,13 @@ impl Backend {
         let lower = trial.join("lower");
         fs::create_dir_all(&lower)?;
         let rootfs = Rootfs::named(&trial.join("overlay"));
-        let works = Backend::Overlay.provision(&[lower], &rootfs).is_ok();
+        let tried = Backend::Overlay.provision(&[lower], &rootfs);
         remove()?;
-        Ok(if works { Backend::Overlay } else { Backend::Copy })
+        match tried {
+            Ok(()) => Ok(Backend::Overlay),
+            Err(error) if is_out_of_space(&error) => Err(error),
+            Err(_) => Ok(Backend::Copy),
+        }
     }
 
     /// Assembles a root file system from `layers`, topmost first.
@@ -104,7 +117,7 @@ impl Backend {
         let layers = stack::visible(layers);
         match self {
             Backend::Overlay => {
-                let (upper, work) = (rootfs.path.with_extension("upper"), rootfs.path.with_extension("work"));
+                let (upper, work) = (rootfs.upper(), rootfs.path.with_extension("work"));
                 fs::create_dir_all(&upper)?;
                 fs::create_dir_all(&work)?;
                 if let Some(top) = layers.first() {

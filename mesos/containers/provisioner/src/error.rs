@@ -68,3 +68,10 @@ pub struct StartError {
     #[source]
     pub cause: io::Error,
 }
+
+/// Returns whether an error is due to a lack of blocks or inodes.
+pub(crate) fn is_out_of_space(error: &(dyn Error + 'static)) -> bool {
+    let causes = std::iter::successors(Some(error), |error| (*error).source());
+    let mut kinds = causes.filter_map(|cause| cause.downcast_ref::<io::Error>()).map(io::Error::kind);
+    kinds.any(|kind| matches!(kind, io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded))
+}

@@ -72,7 +72,7 @@ pub struct Options {
     pub credentials: Credentials,
     /// `--image_provisioner_backend`. If unset, the best available backend is used.
     pub backend: Option<Backend>,
-    /// `--image_gc_config`. If unset, images are removed only on request.
+    /// `--image_gc_config`. If unset, the provisioner removes images only on request, or for a pull.
     pub gc: Option<GcConfig>,
     /// `--fetcher_stall_timeout`: timeout for an unresponsive registry.
     pub stall_timeout: Duration,

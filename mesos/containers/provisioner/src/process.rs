@@ -20,6 +20,7 @@ use tracing::{info, warn};
 use uuid::Uuid;
 
 use crate::containers::{Container, Containers, Provision};
+use crate::error::is_out_of_space;
 use crate::store::{Contents, Lock, Record, Store, bytes_of};
 use crate::{Backend, Options, ProvisionError, StartError};
 use crate::{ImageSummary, Provisioned};
@@ -30,7 +31,8 @@ const DIGESTS_MAX: usize = 1024;
 /// The actor that manages images and creates root file systems.
 pub(crate) struct ProvisionerProcess {
     options: Arc<Options>,
-    backend: Backend,
+    /// `None` while the disk has been too full for a trial.
+    backend: Option<Backend>,
     store: Store,
     /// Releases the store's lock when this actor terminates.
     _lock: Lock,
@@ -45,6 +47,11 @@ pub(crate) struct ProvisionerProcess {
     /// until then.
     retiring: bool,
     waiting: Vec<Deferred>,
+    /// The number of deletions of removed layers in progress, and those who wait for their end.
+    sweeps: usize,
+    on_swept: Vec<Promise<()>>,
+    /// Frees what else is garbage on the disk, before images are removed for a pull.
+    pub(crate) remove_other_garbage: Box<dyn Fn() -> Future<()> + Send>,
     /// Whether recovery has completed, so that all containers are known.
     recovered: bool,
     metrics: Option<Metrics>,
@@ -67,6 +74,7 @@ struct State {
 /// A pending request for a root file system.
 struct RootfsRequest {
     container: Container,
+    backend: Backend,
     /// Whether a stored image will do without a request to its registry.
     accepts_stored: bool,
     promise: Promise<Provisioned>,
@@ -93,11 +101,13 @@ impl ProvisionerProcess {
         let contents = store.recover(options.id_mapping.as_deref()).map_err(failed(&options.store_dir))?;
         let directories =
             Containers::open(&options.provisioner_dir).map_err(failed(&options.provisioner_dir))?;
-        let backend = match options.backend {
-            Some(backend) => backend,
-            None => Backend::best(directories.path()).map_err(failed(&options.provisioner_dir))?,
+        let backend = match options.backend.map_or_else(|| Backend::best(directories.path()), Ok) {
+            Ok(backend) => Some(backend),
+            Err(error) if is_out_of_space(&error) => None,
+            Err(error) => return Err(failed(&options.provisioner_dir)(error)),
         };
-        info!(store = %store.path().display(), %backend, images = contents.images.len(), "opened the image store");
+        let (path, images) = (store.path().display(), contents.images.len());
+        info!(store = %path, backend = backend.map(tracing::field::display), images, "opened the image store");
         Ok(Self {
             options: Arc::new(options),
             backend,
@@ -111,6 +121,9 @@ impl ProvisionerProcess {
             digests: VecDeque::new(),
             retiring: false,
             waiting: Vec::new(),
+            sweeps: 0,
+            on_swept: Vec::new(),
+            remove_other_garbage: Box::new(|| Future::ready(())),
             recovered: false,
             metrics: None,
         })
@@ -143,9 +156,44 @@ impl ProvisionerProcess {
         }
         state.busy += 1;
         let (promise, provisioned) = Promise::pair();
-        let request = RootfsRequest { container, accepts_stored: image.cached.unwrap_or(true), promise };
-        self.obtain(cx, PullKey { name, credentials, rules }, request);
+        let (key, accepts_stored) = (PullKey { name, credentials, rules }, image.cached.unwrap_or(true));
+        self.with_backend(cx, move |p, cx, backend| match backend {
+            Ok(backend) => p.obtain(cx, key, RootfsRequest { container, backend, accepts_stored, promise }),
+            Err(source) => {
+                promise.fail(ProvisionError::Rootfs { image: key.name.to_string(), source });
+                p.finish_operation(cx, &container);
+            }
+        });
         provisioned
+    }
+
+    /// Continues with the backend, after a trial if none has been selected yet.
+    fn with_backend(
+        &mut self,
+        cx: &mut Context<Self>,
+        then: impl FnOnce(&mut Self, &mut Context<Self>, std::io::Result<Backend>) + Send + 'static,
+    ) {
+        if let Some(backend) = self.backend {
+            return then(self, cx, Ok(backend));
+        }
+        let directories = self.directories.clone();
+        cx.run_blocking(
+            move || Backend::best(directories.path()),
+            |p, cx, best| {
+                p.backend = p.backend.or(best.as_ref().ok().copied());
+                then(p, cx, best);
+            },
+        );
+    }
+
+    /// Returns the directories that hold what a container has written to its images.
+    pub(crate) fn written_layers(&self, id: &ContainerId) -> Vec<std::path::PathBuf> {
+        let Some((container, state)) = Container::new(id).and_then(|it| self.containers.get_key_value(&it))
+        else {
+            return Vec::new();
+        };
+        let overlays = state.provisions.iter().filter(|made| made.backend == Backend::Overlay);
+        overlays.map(|made| self.directories.rootfs(container, made).upper()).collect()
     }
 
     /// Finds the image for a request in the store, or else pulls it.
@@ -234,7 +282,7 @@ impl ProvisionerProcess {
             id: Uuid::new_v4().to_string(),
             image: key.name,
             layers: record.layers.clone(),
-            backend: self.backend,
+            backend: request.backend,
         };
         // This protects the layers from pruning.
         state.provisions.push(provision.clone());
@@ -314,7 +362,7 @@ impl ProvisionerProcess {
                         warn!(%container, %error, "failed to remove the container's root file systems");
                         if let Some(metrics) = &p.metrics {
                             metrics.remove_errors.inc();
-                            metrics.bind_errors.add(u64::from(matches!(p.backend, Backend::Bind)));
+                            metrics.bind_errors.add(u64::from(p.backend == Some(Backend::Bind)));
                         }
                         p.containers.get_mut(&container).and_then(|state| state.destroying.take())
                     }

@@ -84,6 +84,23 @@ impl Provisioner {
         self.pid.ask(|p, _cx| p.images())
     }
 
+    /// Returns the directories that hold what a container has written to its images. Only overlays have them.
+    pub fn written_layers(&self, container: &ContainerId) -> Future<Vec<PathBuf>> {
+        let container = container.clone();
+        self.pid.ask(move |p, _cx| p.written_layers(&container))
+    }
+
+    /// Removes the unused image that was used least recently. Resolves once its files are deleted, to `false` if
+    /// there is none.
+    pub fn remove_oldest(&self) -> Future<bool> {
+        self.pid.ask_future(|p, cx| p.free(cx, Some(1)))
+    }
+
+    /// Sets what is tried first when a pull needs room.
+    pub fn before_making_room(&self, remove_other_garbage: impl Fn() -> Future<()> + Send + 'static) {
+        self.pid.tell(|p, _cx| p.remove_other_garbage = Box::new(remove_other_garbage));
+    }
+
     /// Removes images that no container uses and layers that no image uses. Resolves once they are out of the
     /// store. Their files are deleted in the background.
     pub fn prune(&self, prune: Prune) -> Future<PruneReport> {

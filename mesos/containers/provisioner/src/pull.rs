@@ -54,7 +54,7 @@ pub(crate) enum Duty {
 pub(crate) struct Go;
 
 /// The agent's request to pull an image.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Request {
     pub(crate) image: ImageName,
     pub(crate) origin: Origin,
@@ -94,7 +94,7 @@ pub(crate) struct Progress {
 }
 
 /// The source of an image.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) enum Origin {
     /// Registry endpoints and logins to try in order.
     Registry(Vec<(Endpoint, Option<Login>)>),
@@ -111,6 +111,8 @@ pub(crate) enum PullerMessage {
     /// The whole image is in the store.
     Image(Box<Pulled>),
     Failed(String),
+    /// A failure for lack of blocks or inodes.
+    OutOfSpace(String),
 }
 
 /// An image that was pulled.
@@ -171,6 +173,13 @@ enum PullError {
 }
 
 impl PullError {
+    fn is_out_of_space(&self) -> bool {
+        match self {
+            Self::Download { source, .. } => source.is_out_of_space,
+            other => crate::error::is_out_of_space(other),
+        }
+    }
+
     /// Returns a constructor for use with `map_err`.
     fn file(operation: &'static str) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::File { operation, source }
@@ -192,6 +201,9 @@ pub fn pull_main(_arguments: Vec<OsString>) -> ExitCode {
     };
     let (message, result) = match pulled {
         Ok(image) => (PullerMessage::Image(Box::new(image)), ExitCode::SUCCESS),
+        Err(error) if error.is_out_of_space() => {
+            (PullerMessage::OutOfSpace(chain(&error)), ExitCode::FAILURE)
+        }
         Err(error) => (PullerMessage::Failed(chain(&error)), ExitCode::FAILURE),
     };
     // If the agent is gone, it later finds the layers without an image record and pulls again.

@@ -33,12 +33,21 @@ pub(crate) enum PullerError {
     /// The failure that the puller reported.
     #[error("{0}")]
     Reported(String),
+    /// The puller's report that it has run out of blocks or inodes.
+    #[error("{0}")]
+    OutOfSpace(String),
     #[error("the pull was canceled")]
     Canceled,
     #[error("the puller exceeded its limit of {0} bytes of memory, which no well-formed image needs")]
     OutOfMemory(u64),
     #[error("the puller process exited unexpectedly ({status}): {stderr}")]
     Exited { status: String, stderr: String },
+}
+
+impl PullerError {
+    pub(crate) fn is_out_of_space(&self) -> bool {
+        matches!(self, Self::OutOfSpace(_)) || crate::error::is_out_of_space(self)
+    }
 }
 
 /// Pulls an image in a child process. `admit` protects the layers from removal, and is awaited without a
@@ -100,6 +109,7 @@ where
         match serde_json::from_slice(&line).map_err(PullerError::Message)? {
             PullerMessage::Image(pulled) => return Ok(Some(*pulled)),
             PullerMessage::Failed(problem) => return Err(PullerError::Reported(problem)),
+            PullerMessage::OutOfSpace(problem) => return Err(PullerError::OutOfSpace(problem)),
             PullerMessage::Progress(progress) => report(progress),
             PullerMessage::Layers(layers) => {
                 if let Some(admit) = admit.take()

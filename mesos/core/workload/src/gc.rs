@@ -1,10 +1,14 @@
 //! The garbage collection schedule for executor directories.
 
+mod spared;
+
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use spared::{FAILURE_SPARED, SUCCESS_SPARED, Spared};
 use stout::Time;
 
 /// Returns the maximum age of unused directories: the configured delay, reduced as the disk fills up.
@@ -50,6 +54,12 @@ impl Schedule {
     /// Returns the earliest deadline.
     pub fn next(&self) -> Option<Time> {
         self.order.first().map(|(time, _)| *time)
+    }
+
+    /// Returns the latest deadline of the paths below `directory`.
+    fn latest_below(&self, directory: &Path) -> Option<Time> {
+        let following = self.due.range::<Path, _>((Bound::Excluded(directory), Bound::Unbounded));
+        following.take_while(|(path, _)| path.starts_with(directory)).map(|(_, time)| *time).max()
     }
 
     /// Returns the number of scheduled paths.

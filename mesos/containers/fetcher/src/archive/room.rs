@@ -3,7 +3,7 @@
 use std::io::{self, Read};
 use std::path::Path;
 
-use mesos_os::Space;
+use mesos_os::Disk;
 
 /// How much of the archive is read between two looks at the free space.
 const CHECK_INTERVAL_BYTES: usize = 256 << 10;
@@ -13,7 +13,7 @@ const MARGIN_BYTES_MAX: u64 = 1 << 30;
 pub(super) struct WhileRoom<'a, R> {
     content: R,
     directory: &'a Path,
-    measure: fn(&Path) -> io::Result<Space>,
+    measure: fn(&Path) -> io::Result<Disk>,
     unchecked_bytes: usize,
     is_out_of_room: bool,
 }
@@ -57,7 +57,7 @@ mod tests {
     const ARCHIVE_BYTES: u64 = 4 << 20;
 
     /// Returns how much of an archive is read, and whether the reader has run out of room.
-    fn read(measure: fn(&Path) -> io::Result<Space>) -> (usize, bool) {
+    fn read(measure: fn(&Path) -> io::Result<Disk>) -> (usize, bool) {
         let archive = io::repeat(0).take(ARCHIVE_BYTES);
         let mut content = WhileRoom { measure, ..WhileRoom::new(archive, Path::new("")) };
         let mut count = 0;
@@ -69,13 +69,13 @@ mod tests {
 
     #[test]
     fn archive_is_read_whole_while_the_reserve_is_free() {
-        let outcome = read(|_| Ok(Space { total: 100 * GIB, free: 6 * GIB }));
+        let outcome = read(|_| Ok(Disk { total: 100 * GIB, free: 6 * GIB, ..Disk::default() }));
         assert_eq!(outcome, (ARCHIVE_BYTES as usize, false));
     }
 
     #[test]
     fn reading_stops_at_the_first_check_below_the_reserve() {
-        let outcome = read(|_| Ok(Space { total: 100 * GIB, free: 6 * GIB - 1 }));
+        let outcome = read(|_| Ok(Disk { total: 100 * GIB, free: 6 * GIB - 1, ..Disk::default() }));
         assert_eq!(outcome, (CHECK_INTERVAL_BYTES, true));
     }
 }

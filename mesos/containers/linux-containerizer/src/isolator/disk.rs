@@ -1,31 +1,42 @@
-//! Isolators that measure and limit a container's disk usage.
+//! The disk quotas of a container, and the isolators for them.
 
-pub(super) mod du;
 pub(super) mod xfs;
 
 use std::path::{Path, PathBuf};
 
+use mesos_api::footprint::bytes_of;
 use mesos_api::v1::resource::disk_info::source;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{DiskStatistics, Resource, ResourceStatistics};
 use stout::Bytes;
 
-use super::Subject;
+use super::{BoxError, Isolator};
 use crate::Termination;
+use crate::isolation::IsolationOptions;
+use crate::runtime::Record;
+
+/// `disk/du`. The containerizer measures every container, so it has nothing to add.
+struct Du;
+
+impl Isolator for Du {}
+
+pub(super) fn du(_: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
+    Ok(Box::new(Du))
+}
 
 /// The disk quota of a directory.
 #[derive(Debug, Clone, PartialEq)]
-struct Quota {
-    directory: PathBuf,
-    is_sandbox: bool,
+pub(crate) struct Quota {
+    pub(crate) directory: PathBuf,
+    pub(crate) is_sandbox: bool,
     bytes: u64,
-    resources: Vec<Resource>,
+    pub(crate) resources: Vec<Resource>,
 }
 
 /// Returns the quotas of the sandbox and volumes for which the container has disk resources.
-fn quotas(subject: &Subject) -> Vec<Quota> {
+pub(crate) fn quotas(record: &Record) -> Vec<Quota> {
     let mut found: Vec<Quota> = Vec::new();
-    for resource in subject.record.resources.iter().filter(|resource| resource.name == "disk") {
+    for resource in record.resources.iter().filter(|resource| resource.name == "disk") {
         let source = resource.disk.as_ref().and_then(|disk| disk.source.as_ref());
         // A device has no files to measure, and its size is not available to the sandbox.
         if source.is_some_and(|source| source.r#type() == source::Type::Block) {
@@ -34,16 +45,15 @@ fn quotas(subject: &Subject) -> Vec<Quota> {
         let path =
             resource.disk.as_ref().and_then(|disk| disk.volume.as_ref()).map(|volume| &volume.container_path);
         let volume = path.and_then(|path| {
-            let volume = subject.record.volumes.iter().find(|volume| volume.path == Path::new(path))?;
+            let volume = record.volumes.iter().find(|volume| volume.path == Path::new(path))?;
             Some(volume.directory.clone())
         });
         // A volume without a directory on this host cannot be measured.
         let directory = match (path, volume) {
             (Some(_), None) => continue,
-            (_, volume) => volume.unwrap_or_else(|| subject.record.directory.clone()),
+            (_, volume) => volume.unwrap_or_else(|| record.directory.clone()),
         };
-        let megabytes = resource.scalar.as_ref().map_or(0.0, |scalar| scalar.value);
-        let bytes = (megabytes.max(0.0) * f64::from(1 << 20)) as u64;
+        let bytes = bytes_of([resource]);
         match found.iter_mut().find(|quota| quota.directory == directory) {
             Some(quota) => {
                 quota.bytes = quota.bytes.saturating_add(bytes);
@@ -67,7 +77,7 @@ impl Quota {
         self.resources.iter().filter_map(source).any(|source| source.r#type() == source::Type::Mount)
     }
 
-    fn report(&self, used_bytes: Option<u64>, statistics: &mut ResourceStatistics) {
+    pub(crate) fn report(&self, used_bytes: Option<u64>, statistics: &mut ResourceStatistics) {
         let disk = self.resources.first().and_then(|resource| resource.disk.as_ref());
         let source = disk.and_then(|disk| disk.source.clone());
         let persistence = disk.and_then(|disk| disk.persistence.clone());

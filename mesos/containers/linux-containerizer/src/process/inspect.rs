@@ -87,10 +87,15 @@ impl ContainerizerProcess {
             mem_limit_bytes: limits.mem_bytes,
             ..Default::default()
         };
+        let measured = self.containers.get(&id).and_then(|container| container.disk.latest.clone());
         let subject = Subject::new(&self.runtime, &id, record);
         let isolation = self.options.isolation.clone();
         self.inspect(cx, move || {
             isolation.usage(&subject, &processes, &mut statistics);
+            // `disk/xfs` has more recent figures.
+            if id.is_root() && statistics.disk_statistics.is_empty() {
+                super::disk::report(&subject.record, measured.as_ref(), &mut statistics);
+            }
             statistics
         })
     }

@@ -54,7 +54,9 @@ impl ProvisionerProcess {
             }
             match retired {
                 Ok(()) => {
-                    info!(images = plan.images.len(), freed_bytes = plan.freed_bytes, "removed images");
+                    if !plan.images.is_empty() || !plan.layers.is_empty() {
+                        info!(images = plan.images.len(), freed_bytes = plan.freed_bytes, "removed images");
+                    }
                     p.metrics.iter().for_each(|metrics| metrics.freed_bytes.add(plan.freed_bytes));
                     promise.set(report(plan));
                 }
@@ -64,16 +66,49 @@ impl ProvisionerProcess {
                     promise.fail(ProvisionError::Prune(error));
                 }
             }
-            let store = p.store.clone();
-            cx.run_blocking(
-                move || {
-                    store.sweep();
-                    store.drop_downloads();
-                },
-                |_, _, ()| (),
-            );
+            p.sweep(cx);
         });
         pruned
+    }
+
+    /// Deletes the files of removed layers, and partial downloads.
+    fn sweep(&mut self, cx: &mut Context<Self>) {
+        self.sweeps += 1;
+        let store = self.store.clone();
+        let work = move || {
+            store.sweep();
+            store.drop_downloads();
+        };
+        cx.run_blocking(work, |p, _cx, ()| {
+            p.sweeps -= 1;
+            if p.sweeps == 0 {
+                p.on_swept.drain(..).for_each(|promise| promise.set(()));
+            }
+        });
+    }
+
+    fn swept(&mut self) -> Future<()> {
+        if self.sweeps == 0 {
+            return Future::ready(());
+        }
+        let (promise, swept) = Promise::pair();
+        self.on_swept.push(promise);
+        swept
+    }
+
+    /// Like [`prune`](Self::prune), but resolves only when the files are deleted. Returns whether there were any.
+    pub(crate) fn free(&mut self, cx: &mut Context<Self>, wanted: Option<u64>) -> Future<bool> {
+        let pid = cx.pid();
+        self.prune(cx, Prune { wanted, ..Prune::default() }).and_then(move |report| {
+            let has_freed = !report.removed.is_empty() || report.freed_bytes > 0;
+            pid.ask_future(|p, _cx| p.swept()).then(move |()| has_freed)
+        })
+    }
+
+    /// Makes room for a pull that has filled the disk. Its size is not known, so all unused images go.
+    pub(super) fn make_room(&mut self, cx: &mut Context<Self>) -> Future<bool> {
+        let pid = cx.pid();
+        (self.remove_other_garbage)().and_then(move |()| pid.ask_future(|p, cx| p.free(cx, None)))
     }
 
     /// Removes the layers of earlier ID mappings, unless a container uses them. No image has them, and a user's
@@ -119,7 +154,7 @@ impl ProvisionerProcess {
         Inventory { images: images.collect(), layers: self.contents.layers.clone(), uses }
     }
 
-    /// Periodically checks disk usage and removes images when the disk is too full.
+    /// Periodically removes images to keep the headroom of `--image_gc_config`.
     pub(super) fn watch_disk(&mut self, cx: &mut Context<Self>) {
         let Some(gc) = &self.options.gc else { return };
         let interval = gc.watch_interval;

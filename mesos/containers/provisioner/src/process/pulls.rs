@@ -1,19 +1,20 @@
 //! Image pulls in flight.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
 
-use libprocess::{Context, Future, Promise};
+use libprocess::{Context, Future, Pid, Promise};
 use mesos_images::{Credentials, ImageName, LayerId, Platform, Source};
 use tokio::sync::oneshot;
 use tracing::{info, warn};
 
 use super::{Container, ProvisionerProcess, RootfsRequest, Rules};
-use crate::ProvisionError;
 use crate::pull::{Origin, Progress, Pulled, Request};
 use crate::puller::{self, PullerError};
-use crate::store::Record;
+use crate::store::{Record, Store};
 use crate::unpack::Budget;
+use crate::{Options, ProvisionError};
 
 /// The key by which pulls are deduplicated. It includes the credentials, so that a caller cannot obtain an
 /// image through another caller's access.
@@ -34,6 +35,40 @@ pub(super) struct Pull {
     pub(super) progress: Progress,
     /// Cancels the pull when dropped.
     _cancel_on_drop: oneshot::Sender<()>,
+}
+
+/// What the attempts of one pull share.
+struct Attempts {
+    pid: Pid<ProvisionerProcess>,
+    options: Arc<Options>,
+    store: Store,
+    key: PullKey,
+    number: u64,
+    canceled: oneshot::Receiver<()>,
+}
+
+impl Attempts {
+    /// Runs the puller in a new staging directory.
+    async fn run(&mut self, request: Request) -> Result<Pulled, PullerError> {
+        let (pid, key, number, store) = (&self.pid, &self.key, self.number, self.store.clone());
+        let staging = pid.node().run_blocking(move || store.stage()).await?.map_err(PullerError::Staging)?;
+        let request = Request { staging: staging.path().to_owned(), ..request };
+        let report = |progress| {
+            let key = key.clone();
+            pid.tell(move |p, _cx| p.record_progress(&key, number, progress));
+        };
+        let admit = |layers| {
+            let key = key.clone();
+            let admitted = pid.ask_future(move |p, _cx| p.admit(key, number, layers));
+            async { admitted.await.unwrap_or(false) }
+        };
+        let pulled = tokio::select! {
+            pulled = puller::pull(&self.options, request, admit, report) => pulled,
+            _ = &mut self.canceled => Err(PullerError::Canceled),
+        };
+        let _ = pid.node().run_blocking(move || staging.clean()).await;
+        pulled
+    }
 }
 
 impl ProvisionerProcess {
@@ -83,8 +118,7 @@ impl ProvisionerProcess {
         let Some((number, canceled)) = self.join_pull(&key, waiter) else { return };
         info!(image = %key.name, "pulling image");
         let timer = self.metrics.as_ref().map(|metrics| metrics.pull.start());
-        let (options, store, node) = (self.options.clone(), self.store.clone(), cx.node().clone());
-        let (pid, own_key) = (cx.pid(), key.clone());
+        let (options, store) = (self.options.clone(), self.store.clone());
         let origin = self.origin(&key);
         let (reusable, own_logins) = (self.reusable_layers(&key), self.own_logins(&key));
         // Layers cannot be acquired during a prune.
@@ -98,40 +132,33 @@ impl ProvisionerProcess {
             self.keep_layers(&key, &stored.layers);
         }
         self.measure();
+        let limits = options.limits;
+        let request = Request {
+            image: key.name.clone(),
+            origin,
+            platform: Platform::of_this_program(),
+            store: store.path().to_owned(),
+            staging: PathBuf::new(),
+            stall_timeout: options.stall_timeout,
+            budget: Budget::new(limits.entries_max, limits.bytes_max),
+            downloads_max: limits.downloads_max,
+            memory_max: limits.memory_max,
+            id_mapping: options.id_mapping.clone(),
+            stored,
+            reusable,
+            own_logins,
+        };
+        let mut attempts = Attempts { pid: cx.pid(), options, store, key: key.clone(), number, canceled };
         let job = async move {
-            let store_path = store.path().to_owned();
-            let staging = node.run_blocking(move || store.stage()).await?.map_err(PullerError::Staging)?;
-            let limits = options.limits;
-            let request = Request {
-                image: own_key.name.clone(),
-                origin,
-                platform: Platform::of_this_program(),
-                store: store_path,
-                staging: staging.path().to_owned(),
-                stall_timeout: options.stall_timeout,
-                budget: Budget::new(limits.entries_max, limits.bytes_max),
-                downloads_max: limits.downloads_max,
-                memory_max: limits.memory_max,
-                id_mapping: options.id_mapping.clone(),
-                stored,
-                reusable,
-                own_logins,
-            };
-            let (reported_to, reported_key) = (pid.clone(), own_key.clone());
-            let report = move |progress| {
-                let key = reported_key.clone();
-                reported_to.tell(move |p, _cx| p.record_progress(&key, number, progress));
-            };
-            let admit = |layers| async move {
-                let admitted = pid.ask_future(move |p, _cx| p.admit(own_key, number, layers));
-                admitted.await.unwrap_or(false)
-            };
-            let pulled = tokio::select! {
-                pulled = puller::pull(&options, request, admit, report) => pulled,
-                _ = canceled => Err(PullerError::Canceled),
-            };
-            let _ = node.run_blocking(move || staging.clean()).await;
-            pulled
+            match attempts.run(request.clone()).await {
+                Err(error) if error.is_out_of_space() => {
+                    info!(image = %attempts.key.name, "making room for an image");
+                    // A failure is logged, and the second attempt then reports the full disk.
+                    let _ = attempts.pid.ask_future(ProvisionerProcess::make_room).await;
+                    attempts.run(request).await
+                }
+                pulled => pulled,
+            }
         };
         cx.run(job, move |p, cx, pulled| {
             if let Some(timer) = timer {

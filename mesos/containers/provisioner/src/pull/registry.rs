@@ -27,8 +27,12 @@ const DOCUMENTS_MAX: usize = 32;
 
 /// The message of each server that was tried, with its causes.
 #[derive(Debug, Default, thiserror::Error)]
-#[error("{}", .0.join("; "))]
-pub(super) struct ServerErrors(Vec<String>);
+#[error("{}", .messages.join("; "))]
+pub(super) struct ServerErrors {
+    messages: Vec<String>,
+    /// Whether a download has failed because the disk was full.
+    pub(super) is_out_of_space: bool,
+}
 
 /// A repository at a registry or mirror, with one login.
 pub(super) struct Server {
@@ -64,8 +68,9 @@ impl Server {
 
     /// Adds a failure of this server to `errors`, unless another login had the same one.
     pub(super) fn report(&self, error: &RegistryError, errors: &mut ServerErrors) {
-        errors.0.push(format!("{}: {}", self.endpoint.host, chain(error)));
-        errors.0.dedup();
+        errors.messages.push(format!("{}: {}", self.endpoint.host, chain(error)));
+        errors.messages.dedup();
+        errors.is_out_of_space |= crate::error::is_out_of_space(error);
     }
 }
 

@@ -18,6 +18,7 @@ fixture::tests![
     pull_from_a_well_behaved_mock_succeeds,
     token_is_fetched_and_sent,
     full_disk_fails_a_pull_and_not_the_next_as_root,
+    pull_on_a_full_disk_removes_only_unused_images_as_root,
     unresponsive_registry_times_out,
     slow_download_times_out,
     redirect_loop_fails,
@@ -234,6 +235,31 @@ fn full_disk_fails_a_pull_and_not_the_next_as_root() {
             },
         );
     }
+}
+
+fn pull_on_a_full_disk_removes_only_unused_images_as_root() {
+    let [used, unused, new] = ["used", "unused", "new"].map(|name| {
+        let fake = Fake::of(&file(name, if name == "unused" { 800 << 10 } else { 200 << 10 }));
+        let address =
+            serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
+        format!("{address}/{name}:1")
+    });
+    let directory = tempfile::tempdir().unwrap();
+    let Some(disk) = mesos_testing::SmallDisk::mount(directory.path(), 4) else { return };
+    run(
+        |options| options.store_dir = directory.path().join("store"),
+        |f| async {
+            f.provision("runs", &used).await.unwrap();
+            f.provision("gone", &unused).await.unwrap();
+            f.provisioner.destroy(&"gone".into()).await.unwrap();
+            disk.fill();
+            f.provision("next", &new).await.unwrap();
+            let images = f.images().await;
+            assert!(images.len() == 2 && images.contains(&used) && images.contains(&new), "{images:?}");
+            assert!(!f.provisioner.remove_oldest().await.unwrap());
+            f
+        },
+    );
 }
 
 fn unresponsive_registry_times_out() {

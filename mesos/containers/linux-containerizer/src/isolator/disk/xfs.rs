@@ -72,7 +72,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
 
 /// Returns the quotas to enforce. A `MOUNT` disk is already limited by its size.
 fn enforceable_quotas(subject: &Subject) -> Vec<Quota> {
-    quotas(subject).into_iter().filter(|quota| !quota.is_mounted()).collect()
+    quotas(&subject.record).into_iter().filter(|quota| !quota.is_mounted()).collect()
 }
 
 fn excess(quota: &Quota) -> Option<Termination> {
@@ -162,7 +162,7 @@ impl Isolator for Xfs {
         Some(Box::pin(async move {
             loop {
                 let quotas = all.get(&id)?;
-                match tokio::task::spawn_blocking(move || quotas.iter().find_map(excess)).await.ok()? {
+                match libprocess::run_blocking(move || quotas.iter().find_map(excess)).await.ok()? {
                     None => tokio::time::sleep(interval).await,
                     exceeded => return exceeded,
                 }
@@ -202,7 +202,7 @@ impl Isolator for Xfs {
         };
         let free = move || {
             let count_free = count_free.clone();
-            async move { tokio::task::spawn_blocking(count_free).await.ok().flatten() }
+            async move { libprocess::run_blocking(count_free).await.ok().flatten() }
         };
         let gauges = [
             node.metrics().pull("containerizer/mesos/disk/project_ids_total", move || total as f64),

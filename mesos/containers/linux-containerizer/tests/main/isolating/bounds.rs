@@ -15,7 +15,7 @@ fixture::tests![
     memory_is_measured_and_its_hard_limit_is_never_lowered,
     fork_bomb_is_limited_and_its_container_can_be_destroyed,
     cpuset_is_populated_and_block_io_is_reported,
-    exceeding_the_disk_quota_terminates_the_container,
+    measured_disk_usage_appears_in_the_statistics,
     unmounted_controllers_are_mounted_on_demand,
 ];
 
@@ -171,30 +171,28 @@ fn cpuset_is_populated_and_block_io_is_reported() {
     });
 }
 
-fn exceeding_the_disk_quota_terminates_the_container() {
-    let options = IsolationOptions {
-        isolation: "disk/du".into(),
-        enforce_container_disk_quota: true,
-        container_disk_watch_interval: Duration::from_millis(20),
-        ..IsolationOptions::default()
-    };
-    isolated_with(options, |f| async {
-        let id = ContainerId::from("c");
-        let script = "head -c 5M /dev/zero >a; echo up; while ! [ -e go ]; do sleep 0.01; done; \
-                      head -c 20M /dev/zero >b; exec sleep 600";
-        let mut config = f.config(&id, shell(script));
-        config.resources = vec![resource("disk", 10.0)];
-        f.containerizer.launch(&id, config).await.unwrap();
-        f.wait_for_file(&id, "stdout").await;
-        while f.containerizer.usage(&id).await.unwrap().disk_used_bytes.is_none_or(|used| used < 5 << 20) {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-        std::fs::write(f.sandbox(&id).join("go"), "").unwrap();
-        let end = f.wait(&id).await;
-        assert_eq!(end.reason, Some(Reason::ContainerLimitationDisk), "{end:?}");
-        assert!(end.message.unwrap().ends_with("exceeds quota (10MB)"));
-        f
-    });
+fn measured_disk_usage_appears_in_the_statistics() {
+    isolated_with(
+        IsolationOptions { isolation: "disk/du".into(), ..IsolationOptions::default() },
+        |f| async {
+            let id = ContainerId::from("c");
+            let script =
+                "mkdir -p containers/own; head -c 5M /dev/zero >containers/own/a; echo up; exec sleep 600";
+            let mut config = f.config(&id, shell(script));
+            config.resources = vec![resource("disk", 10.0)];
+            f.containerizer.launch(&id, config).await.unwrap();
+            f.wait_for_file(&id, "stdout").await;
+            let measured = f.containerizer.measure_disk(&id).await.unwrap().unwrap();
+            assert!(!measured.is_inherited && measured.nested.is_empty(), "{measured:?}");
+            assert!((5 << 20..6 << 20).contains(&measured.own.bytes), "{measured:?}");
+            let usage = f.containerizer.usage(&id).await.unwrap();
+            assert_eq!(
+                (usage.disk_used_bytes, usage.disk_limit_bytes),
+                (Some(measured.own.bytes), Some(10 << 20))
+            );
+            f
+        },
+    );
 }
 
 /// This is the only test that uses these controllers, so it can unmount them.

@@ -1,0 +1,99 @@
+//! Measures containers, and stops those that exceed a declared size.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use libprocess::{Context, Future, FutureError};
+use mesos_api::ext::v1::agent_condition::Kind;
+use mesos_api::footprint::DiskUsage;
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{ContainerId, Resource};
+use mesos_containerizer_api::Termination;
+use mesos_workload::sizes::Verdict;
+use tracing::warn;
+
+use super::Watcher;
+use crate::health::Finding;
+use crate::process::AgentProcess;
+
+/// How long one container's measurement or destruction may hold up those of the others.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+impl Watcher {
+    pub(super) async fn watch_sizes(self) -> Result<(), FutureError> {
+        loop {
+            self.sleep(self.setup.flags.container_disk_watch_interval).await?;
+            let containers = self.containerizer.containers().await?.into_iter().map(|it| it.container_id);
+            let live = containers.filter(|id| id.parent.is_none()).map(|id| id.value).collect();
+            for value in self.agent.ask(|agent, cx| agent.due_measurements(cx, live)).await? {
+                self.inspect(ContainerId { value, parent: None }).await?;
+            }
+        }
+    }
+
+    /// Measures a root container, and stops what is too large. Returns the usage, unless it has stopped anything.
+    pub(super) async fn inspect(&self, id: ContainerId) -> Result<Option<DiskUsage>, FutureError> {
+        let Some(usage) = self.patiently(self.containerizer.measure_disk(&id)).await else { return Ok(None) };
+        let measured = usage.clone();
+        let stops = self.agent.ask(move |agent, cx| agent.judge_sizes(cx, &id, &measured)).await?;
+        let is_unharmed = stops.is_empty();
+        for (container, message, resources) in stops {
+            self.stop(&container, message, resources).await;
+        }
+        Ok(is_unharmed.then_some(usage))
+    }
+
+    pub(super) async fn stop(&self, container: &ContainerId, message: String, resources: Vec<Resource>) {
+        warn!(%container, "stopping a container: {message}");
+        let cause = Termination::limited(Reason::ContainerLimitationDisk, message, resources);
+        self.patiently(self.containerizer.destroy_because(container, cause)).await;
+    }
+
+    async fn patiently<T: Clone + Send + Sync + 'static>(&self, work: Future<Option<T>>) -> Option<T> {
+        work.after(self.agent.node().clock(), PATIENCE, |_| Future::ready(None)).await.ok().flatten()
+    }
+
+    pub(super) fn sleep(&self, wait: Duration) -> Future<()> {
+        self.agent.node().clock().sleep(wait)
+    }
+}
+
+impl AgentProcess {
+    fn due_measurements(&mut self, cx: &mut Context<Self>, live: BTreeSet<String>) -> Vec<String> {
+        self.review_inheritance(cx);
+        self.disks.tolerated.retain(|container, _| live.contains(container));
+        self.report_tolerated(cx);
+        self.disks.pace.due(live, cx.now())
+    }
+
+    /// Returns the containers to stop, each with the message and the exceeded resources.
+    fn judge_sizes(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: &ContainerId,
+        usage: &DiskUsage,
+    ) -> Vec<(ContainerId, String, Vec<Resource>)> {
+        let files = usage.sandboxes().inodes + usage.volumes.iter().map(|it| it.used.inodes).sum::<u64>();
+        self.disks.pace.measured(id.value.clone(), cx.now(), files);
+        let executor = self.workload.executor_in(&id.value).map(|(_, executor)| executor);
+        let (mut stops, mut tolerated) = (Vec::new(), Vec::new());
+        for excess in self.disks.sizes.judge(id, executor, usage, &self.disks.inheritance.volumes) {
+            let message = excess.message();
+            match excess.verdict {
+                Verdict::Stop(container) => stops.push((container, message, excess.resources)),
+                Verdict::Inherited | Verdict::NotGrowing => {
+                    tolerated.push(Finding { subject: excess.subject, message });
+                }
+            }
+        }
+        if self.disks.tolerated.insert(id.value.clone(), tolerated.clone()).unwrap_or_default() != tolerated {
+            self.report_tolerated(cx);
+        }
+        stops
+    }
+
+    fn report_tolerated(&mut self, cx: &mut Context<Self>) {
+        let findings = self.disks.tolerated.values().flatten().cloned().collect();
+        self.report(cx, "sizes", Kind::Oversize, findings);
+    }
+}

@@ -1,0 +1,195 @@
+//! The sizes that tasks and volumes declare: what is measured when, and what exceeds its size.
+
+mod inherited;
+mod pace;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+pub use inherited::{InheritedVolumes, VolumeSize};
+use mesos_api::footprint::{DiskUsage, Footprint, VolumeUsage, bytes_of, is_for_sandbox};
+use mesos_api::v1::{ContainerId, Resource, Task};
+pub use pace::{Pace, time_to_count};
+
+use crate::Executor;
+use crate::pressure::Occupant;
+
+/// Which containers are stopped for exceeding a size.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Enforcement {
+    /// None.
+    Off,
+    /// Those whose tasks or volumes declare one, unless an earlier release has started or sized them.
+    Declared,
+    /// All that have disk resources, as with `disk/du` in Apache Mesos.
+    Resources,
+}
+
+/// A task or volume that is larger than it declares.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Excess {
+    /// The task or volume, for people.
+    pub subject: String,
+    /// Its measured size.
+    pub used_bytes: u64,
+    /// The disk resources that it exceeds.
+    pub resources: Vec<Resource>,
+    /// What follows from it.
+    pub verdict: Verdict,
+}
+
+/// What follows from an [`Excess`].
+#[derive(Debug, Clone, PartialEq)]
+pub enum Verdict {
+    /// Destroy this container.
+    Stop(ContainerId),
+    /// Only report it, because it is from an earlier release.
+    Inherited,
+    /// Only report it, because the volume has not grown. A task can thus make room in it.
+    NotGrowing,
+}
+
+impl Excess {
+    /// Describes the excess and its remedy.
+    pub fn message(&self) -> String {
+        let (used, size) = (megabytes(self.used_bytes), megabytes(bytes_of(&self.resources)));
+        let remedy = match self.verdict {
+            Verdict::Stop(_) => "declare more disk space, or write less",
+            Verdict::Inherited => {
+                "sizes from before the upgrade are not enforced, but that of a new task or a resized volume is"
+            }
+            Verdict::NotGrowing => "a task that adds to it is stopped, so enlarge it or delete files in it",
+        };
+        format!("Disk usage ({used}) of {} exceeds quota ({size}); {remedy}", self.subject)
+    }
+}
+
+/// Formats a size in whole megabytes, rounded up.
+pub fn megabytes(bytes: u64) -> String {
+    format!("{}MB", bytes.div_ceil(1 << 20))
+}
+
+/// Compares measurements with the declared sizes.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Sizes {
+    enforcement: Enforcement,
+    /// The latest size of each volume that is too large.
+    overfull: BTreeMap<PathBuf, u64>,
+}
+
+/// Files that count against one size.
+struct Account<'a> {
+    subject: String,
+    container: &'a ContainerId,
+    used: Footprint,
+    resources: Vec<Resource>,
+}
+
+impl Sizes {
+    /// Creates the state of an agent that has measured nothing yet.
+    pub fn new(enforcement: Enforcement) -> Self {
+        Self { enforcement, overfull: BTreeMap::new() }
+    }
+
+    /// Returns what exceeds its size in a root container. `executor` is `None` for a standalone container.
+    pub fn judge(
+        &mut self,
+        container: &ContainerId,
+        executor: Option<&Executor>,
+        usage: &DiskUsage,
+        inherited: &InheritedVolumes,
+    ) -> Vec<Excess> {
+        let spares_inherited = self.enforcement == Enforcement::Declared;
+        let accounts = match (self.enforcement, executor) {
+            (Enforcement::Off, _) => return Vec::new(),
+            (Enforcement::Declared, Some(executor)) => declared_accounts(executor, usage),
+            _ => vec![Account {
+                subject: executor.map_or_else(|| format!("container '{container}'"), describe),
+                container,
+                used: usage.sandboxes(),
+                resources: usage.resources.clone(),
+            }],
+        };
+        let is_exceeded =
+            |it: &Account<'_>| !it.resources.is_empty() && it.used.bytes > bytes_of(&it.resources);
+        let excess = |Account { subject, container, used, resources }: Account<'_>| {
+            let is_spared = spares_inherited && usage.is_inherited;
+            let verdict = if is_spared { Verdict::Inherited } else { Verdict::Stop(container.clone()) };
+            Excess { subject, used_bytes: used.bytes, resources, verdict }
+        };
+        let mut found: Vec<Excess> = accounts.into_iter().filter(is_exceeded).map(excess).collect();
+        for volume in &usage.volumes {
+            let is_spared = spares_inherited && inherited.contains(&volume.resource);
+            found.extend(self.judge_volume(container, volume, is_spared));
+        }
+        found
+    }
+
+    fn judge_volume(&mut self, user: &ContainerId, volume: &VolumeUsage, is_spared: bool) -> Option<Excess> {
+        let used_bytes = volume.used.bytes;
+        if used_bytes <= bytes_of([&volume.resource]) {
+            self.overfull.remove(&volume.directory);
+            return None;
+        }
+        let earlier = self.overfull.insert(volume.directory.clone(), used_bytes);
+        let verdict = match earlier {
+            _ if is_spared => Verdict::Inherited,
+            Some(earlier) if used_bytes <= earlier => Verdict::NotGrowing,
+            _ => Verdict::Stop(user.clone()),
+        };
+        let id = volume.resource.disk.as_ref()?.persistence.as_ref().map_or("", |it| &it.id);
+        let resources = vec![volume.resource.clone()];
+        Some(Excess { subject: format!("volume '{id}'"), used_bytes, resources, verdict })
+    }
+}
+
+/// Returns how an executor's container stands under disk pressure.
+pub fn occupant(executor: &Executor, usage: &DiskUsage) -> Occupant {
+    let is_declared = executor.launched.values().any(|task| !declared(task).is_empty());
+    Occupant {
+        used: usage.sandboxes(),
+        share_bytes: if is_declared { bytes_of(&usage.resources) } else { 0 },
+    }
+}
+
+/// Names an executor's container by its task, if it has only one.
+pub fn describe(executor: &Executor) -> String {
+    match Vec::from_iter(executor.launched.keys())[..] {
+        [task] => format!("task '{task}'"),
+        _ => format!("the tasks of executor '{}'", executor.id()),
+    }
+}
+
+fn declared(task: &Task) -> Vec<Resource> {
+    task.resources.iter().filter(|resource| is_for_sandbox(resource)).cloned().collect()
+}
+
+/// Returns an account for each task that declares a size and has a container of its own, and one for the executor
+/// with those. The executor has none if a task without a size may have written its files.
+fn declared_accounts<'a>(executor: &'a Executor, usage: &'a DiskUsage) -> Vec<Account<'a>> {
+    let (mut accounts, mut has_sized_task, mut shares_sandbox) = (Vec::new(), false, false);
+    for task in executor.launched.values() {
+        let mut statuses = task.statuses.iter().rev();
+        let id = statuses.find_map(|status| status.container_status.as_ref()?.container_id.as_ref());
+        let own = usage.nested.iter().find(|(nested, _)| Some(nested) == id);
+        let resources = declared(task);
+        has_sized_task |= !resources.is_empty();
+        match own {
+            _ if resources.is_empty() => shares_sandbox |= own.is_none() && !executor.is_default(),
+            Some((container, used)) => {
+                let subject = format!("task '{}'", task.task_id.value);
+                accounts.push(Account { subject, container, used: *used, resources });
+            }
+            None => {}
+        }
+    }
+    if has_sized_task && !shares_sandbox {
+        accounts.push(Account {
+            subject: describe(executor),
+            container: &executor.container_id,
+            used: accounts.iter().map(|account| account.used).chain([usage.own]).sum(),
+            resources: usage.resources.clone(),
+        });
+    }
+    accounts
+}
