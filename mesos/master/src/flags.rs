@@ -70,10 +70,10 @@ stout::flags! {
             /// initialize each replica with `mesos log initialize`.
             log_auto_initialize: bool = true,
 
-            /// Timeout for reading the registry.
+            /// Timeout for reading the registry. With a quorum of 1, the master waits for a stalled disk.
             registry_fetch_timeout: Duration = Duration::from_mins(1),
 
-            /// Timeout for writing the registry.
+            /// Timeout for writing the registry. With a quorum of 1, the master waits for a stalled disk.
             registry_store_timeout: Duration = Duration::from_secs(20),
 
             /// Interval at which old entries for unreachable and gone agents are removed from the registry.
