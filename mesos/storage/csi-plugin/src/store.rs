@@ -82,7 +82,7 @@ impl Store {
     /// Locks the root directory. A second plugin would be unaware of this one's volumes, and would remove
     /// those that are being created.
     pub(crate) fn lock(&self) -> Result<File, LoadError> {
-        let root = fs::create_dir_all(&self.root).and_then(|()| File::open(&self.root));
+        let root = stout::fs::create_dir_durable(&self.root).and_then(|()| File::open(&self.root));
         let root = root.map_err(|error| LoadError::Read(self.root.clone(), error))?;
         match root.try_lock() {
             Err(TryLockError::WouldBlock) => Err(LoadError::InUse),
@@ -102,7 +102,7 @@ impl Store {
         for kind in [Kind::Volumes, Kind::Snapshots] {
             let directory = self.root.join(kind.name());
             let to_error = |error| LoadError::Read(directory.clone(), error);
-            fs::create_dir_all(&directory).map_err(to_error)?;
+            stout::fs::create_dir_durable(&directory).map_err(to_error)?;
             for entry in fs::read_dir(&directory).map_err(to_error)? {
                 let Ok(id) = entry.map_err(to_error)?.file_name().into_string() else { continue };
                 if let Err(cause) = self.load_item(kind, &id, &mut catalog) {

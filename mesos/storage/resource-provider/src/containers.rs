@@ -81,7 +81,7 @@ impl PluginContainer {
         let is_short = |directory: &PathBuf| directory.join(SOCKET).as_os_str().len() <= SOCKET_PATH_MAX;
         let own = Some(self.sockets.join(&name)).filter(|own| own.is_absolute() && is_short(own));
         if own.is_some() {
-            fs::create_dir_all(&self.sockets)?;
+            stout::fs::create_dir_durable(&self.sockets)?;
         }
         let directory = own.unwrap_or_else(|| std::env::temp_dir().join(&name));
         let socket = directory.join(SOCKET);
@@ -90,12 +90,12 @@ impl PluginContainer {
                 format!("'{}' is too long for a Unix socket: set TMPDIR to a shorter path", socket.display());
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
-        fs::create_dir(&directory)?;
+        stout::fs::reserve::retry(&directory, 0, || fs::create_dir(&directory))?;
         // Restrict access to the plugin to the current user.
         mesos_os::set_mode(&directory, 0o700)?;
         let link = self.directory.join("endpoint");
         let _ = fs::remove_file(&link);
-        symlink(&directory, &link)?;
+        stout::fs::reserve::retry(&link, 0, || symlink(&directory, &link))?;
         Ok(socket)
     }
 

@@ -116,7 +116,7 @@ impl StateDirectory {
         stout::fs::remove_file(directory.join(SNAPSHOT))?;
         let latest = self.root.join("latest");
         if !mesos_os::read_alias(&latest).is_ok_and(|there| there == Path::new(&id.value)) {
-            mesos_os::set_alias(Path::new(&id.value), &latest)?;
+            stout::fs::reserve::retry(&latest, 0, || mesos_os::set_alias(Path::new(&id.value), &latest))?;
             stout::fs::sync_dir(&self.root)?;
         }
         self.link(&directory.join(JOURNAL))?;
