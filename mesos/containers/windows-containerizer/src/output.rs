@@ -3,7 +3,8 @@
 use std::fs::{self, File};
 use std::io::{self, PipeWriter, Read, Seek};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use mesos_containerizer_api::{DATA_SIZE_MAX, Frame, Log, LogDirectory, Logs};
 use tokio::sync::{mpsc, watch};
@@ -41,18 +42,37 @@ pub(crate) fn start(
     })
 }
 
-fn copy(mut reader: impl Read, mut log: Log, forward: impl Fn(&[u8])) {
-    let (mut buffer, mut has_failed) = (vec![0; DATA_SIZE_MAX], false);
-    while let Ok(length @ 1..) = reader.read(&mut buffer) {
-        // Keep reading, so that a full disk does not block the container.
-        if let Err(error) = log.append(&buffer[..length])
-            && !std::mem::replace(&mut has_failed, true)
-        {
-            warn!(%error, "failed to write a container's output");
+fn copy(mut reader: impl Read, log: Log, forward: impl Fn(&[u8])) {
+    let (log, mut buffer) = (&Mutex::new(log), vec![0; DATA_SIZE_MAX]);
+    std::thread::scope(|scope| {
+        // Set at the first failure. Dropping it ends the thread that marks gaps.
+        let mut marking = None;
+        while let Ok(length @ 1..) = reader.read(&mut buffer) {
+            // Keep reading, so that a full disk does not block the container.
+            if let Err(error) = lock(log).append(&buffer[..length])
+                && marking.is_none()
+            {
+                warn!(%error, "failed to write a container's output");
+                let (running, ended) = sync_channel(0);
+                // Without the thread, the marker waits for the next output.
+                let _ = std::thread::Builder::new().spawn_scoped(scope, move || mark_gaps(log, &ended));
+                marking = Some(running);
+            }
+            forward(&buffer[..length]);
         }
-        forward(&buffer[..length]);
+    });
+    lock(log).finish();
+}
+
+/// Marks lost output while the container prints nothing. A read from a pipe cannot time out.
+fn mark_gaps(log: &Mutex<Log>, ended: &Receiver<()>) {
+    while ended.recv_timeout(Log::RETRY_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+        let _ = lock(log).mark_gap();
     }
-    log.finish();
+}
+
+fn lock(log: &Mutex<Log>) -> MutexGuard<'_, Log> {
+    log.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 struct Directory(PathBuf);

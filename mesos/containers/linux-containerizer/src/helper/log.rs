@@ -1,7 +1,7 @@
 //! Log files in a sandbox that the container's user owns.
 
 use std::fs::File;
-use std::io::{self};
+use std::io::{self, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -56,6 +56,12 @@ impl LogDirectory for UserDirectory {
 
     fn remove(&self, name: &str) -> io::Result<()> {
         Ok(unlinkat(&self.directory, name, UnlinkatFlags::NoRemoveDir)?)
+    }
+
+    fn spare_block(&self) -> Option<File> {
+        let flags = OFlag::O_TMPFILE | OFlag::O_WRONLY | OFlag::O_CLOEXEC;
+        let mut file = File::from(openat(&self.directory, ".", flags, Mode::empty()).ok()?);
+        file.write_all(&[0]).ok().map(|()| file)
     }
 }
 

@@ -147,6 +147,9 @@ impl Output {
         for pump in self.pumps {
             while pump.recv_timeout(POLL_INTERVAL) == Err(mpsc::RecvTimeoutError::Timeout) {
                 if idle() > IDLE_TIMEOUT {
+                    // A log that is locked is stuck in a write.
+                    let logs = [&self.stdout, &self.stderr].map(|sink| sink.log.try_lock());
+                    logs.into_iter().flatten().for_each(|mut log| drop(log.mark_gap()));
                     return;
                 }
             }
@@ -175,7 +178,7 @@ impl Stream {
         let (running, finished) = mpsc::sync_channel(0);
         let Self { sink, file } = self.clone();
         let pump = move || {
-            sink.pump(&*file);
+            sink.pump(&file);
             drop(running);
         };
         thread::Builder::new().spawn(pump).ok().map(|_| finished)
@@ -203,12 +206,24 @@ impl Sink {
 
     /// Copies the stream until it ends. Data that cannot be written to the file is dropped, so that a full
     /// disk does not block the writer.
-    fn pump(&self, mut stream: impl Read) {
+    fn pump(&self, stream: &File) {
         if let Some(readers) = &self.readers {
             readers.wait_for_reader();
         }
         let mut buffer = vec![0; DATA_SIZE_MAX];
-        while self.take(&mut stream, &mut buffer) {}
+        while self.take(stream, &mut buffer) {
+            self.mark_gap_while_idle(stream);
+        }
+    }
+
+    /// Keeps trying to mark lost output until that succeeds or the stream is readable.
+    fn mark_gap_while_idle(&self, stream: &File) {
+        let timeout = PollTimeout::try_from(Log::RETRY_INTERVAL).unwrap_or(PollTimeout::MAX);
+        while self.log().has_gap()
+            && poll(&mut [PollFd::new(stream.as_fd(), PollFlags::POLLIN)], timeout) == Ok(0)
+        {
+            let _ = self.log().mark_gap();
+        }
     }
 
     /// Forwards the data from a single read. Returns `false` at the end of the stream.
@@ -219,6 +234,7 @@ impl Sink {
             // A terminal signals its end with an error.
             Err(error) => return error.kind() == io::ErrorKind::Interrupted,
         };
+        // The log itself records what it loses.
         let _ = self.log().append(bytes);
         if let Some(forwarder) = &*self.forwarder() {
             forwarder.send(bytes);
@@ -232,6 +248,8 @@ impl Sink {
 
 #[cfg(test)]
 mod tests {
+    use std::io::Write;
+
     use super::*;
 
     #[test]
@@ -239,8 +257,11 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         for text in ["first\n", "second\n"] {
             let log = Mutex::new(log::open(directory.path(), "stderr", Rotation::default(), None).unwrap());
-            Sink { log, forwarder: Mutex::default(), readers: None, frame: Frame::Stderr }
-                .pump(text.as_bytes());
+            let (reader, mut writer) = io::pipe().unwrap();
+            writer.write_all(text.as_bytes()).unwrap();
+            drop(writer);
+            let sink = Sink { log, forwarder: Mutex::default(), readers: None, frame: Frame::Stderr };
+            sink.pump(&OwnedFd::from(reader).into());
         }
         assert_eq!(std::fs::read_to_string(directory.path().join("stderr")).unwrap(), "first\nsecond\n");
     }
