@@ -333,9 +333,18 @@ impl Clock {
         if !state.driven
             && matches!(state.reading, ClockState::Running(..))
             && state.timers.next_due().is_some()
+            && driver::start(&self.shared, state).is_err()
         {
-            driver::start(Arc::clone(&self.shared));
-            state.driven = true; // Set last, because spawning the thread can fail.
+            driver::start_later(&self.shared);
+        }
+    }
+
+    /// Starts the driver thread of a running clock ahead of its first timer, when a failure can be reported.
+    pub(crate) fn start_driver(&self) -> std::io::Result<()> {
+        let mut state = self.shared.state.lock();
+        match state.reading {
+            ClockState::Running(..) => driver::start(&self.shared, &mut state),
+            ClockState::Paused(_) => Ok(()),
         }
     }
 

@@ -137,6 +137,7 @@ pub mod remote;
 #[cfg(not(feature = "remote"))]
 #[path = "absent/remote.rs"]
 mod remote;
+mod resolve;
 #[cfg(feature = "http")]
 mod routes;
 #[cfg(not(feature = "http"))]
@@ -169,11 +170,12 @@ pub use libprocess_stout::{Time, WireMessage};
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 pub use logging::Logging;
-pub use node::{DeadLetter, DeadLetterReason, Node, NodeBuilder, SpawnError};
+pub use node::{ActorFailure, DeadLetter, DeadLetterReason, Node, NodeBuilder, SpawnError};
 pub use pid::{Pid, WeakPid, repeat_on};
 pub use process::Process;
 pub use recipient::{ActorService, Published, Recipient, Subscription, Topic};
-pub use runtime::run;
+pub use resolve::resolve;
+pub use runtime::{run, run_blocking};
 pub use upid::{ParseUpidError, Upid};
 
 /// Compiles and runs the README's example as a doctest.

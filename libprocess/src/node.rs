@@ -4,6 +4,7 @@ mod asks;
 mod builder;
 pub(crate) mod cleanup;
 mod dead_letters;
+mod failure;
 mod graceful;
 mod id_prefixes;
 mod lookup;
@@ -19,6 +20,7 @@ mod table;
 
 pub use builder::NodeBuilder;
 pub use dead_letters::{DeadLetter, DeadLetterReason};
+pub use failure::ActorFailure;
 
 use std::fmt;
 use std::future::Future as StdFuture;
@@ -90,6 +92,7 @@ struct Inner {
     numbers: AtomicU64,
     /// Set when the tokio runtime has shut down. Actors then terminate silently.
     abandoned: AtomicBool,
+    essential_failure: tokio::sync::SetOnce<ActorFailure>,
 }
 
 impl WatchedNode for Inner {
@@ -298,7 +301,7 @@ impl Node {
 
     /// Runs `work` on the blocking thread pool and returns a future of its result. The future is abandoned if
     /// `work` panics. On a node with a [custom scheduler](NodeBuilder::scheduler), the scheduler runs it
-    /// instead.
+    /// instead. If no thread can be started, the work [waits](crate::runtime#when-no-thread-can-be-started).
     #[doc(alias = "spawn_blocking")]
     pub fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Future<T> {
         let (promise, result) = Promise::pair();
@@ -317,7 +320,13 @@ impl Node {
             work();
         };
         match self.inner.runtime.blocking_time() {
-            None => drop(self.inner.runtime.tokio.spawn_blocking(work)),
+            None => {
+                let member = self.inner.tasks.member();
+                self.inner.runtime.run_blocking(move || {
+                    let _member = member;
+                    work();
+                });
+            }
             // A custom scheduler also controls when blocking work runs.
             Some(time) => self.inner.tasks.spawn(
                 &self.inner.runtime,

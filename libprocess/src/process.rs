@@ -34,6 +34,10 @@ pub trait Process: Sized + Send + 'static {
     #[doc(alias = "long poll")]
     const REPLIES_WHEN_STOPPING: bool = false;
 
+    /// Whether a failure or a panic of the actor is reported by [`Node::essential_failure`](crate::Node::essential_failure),
+    /// unless it is supervised. Clear it for an actor that serves one request, or whose owner handles its exit.
+    const IS_ESSENTIAL: bool = true;
+
     /// Called before the first event. Install message handlers, routes and links here.
     fn initialize(&mut self, _cx: &mut Context<Self>) {}
 

@@ -257,6 +257,8 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
             // This replaces any earlier failure, whose destructor may itself panic.
             let _ = panic::catch(|| cx.panicked(panic.text()));
         }
+        // Whoever learns of the end from `finalize` must already find its cause.
+        note_failure::<P>(cell, cx.exit());
         if finalizes && !cell.node.is_abandoned() {
             let finalized = panic::catch(|| process.finalize(cx));
             cx.assert_of(cell);
@@ -269,6 +271,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
         }
         if let Some(failure) = cx.exit() {
             log_failure(cell, failure);
+            note_failure::<P>(cell, Some(failure));
             if cell.lifecycle.stage() == Stage::Stopping {
                 cell.node.note_abandoned_work();
             }
@@ -286,6 +289,12 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
     // Do this last, because the scheduler may itself panic.
     if let Some((panic, cell)) = panicked {
         cell.node.runtime().panicked(Some(cell.upid()), panic.text());
+    }
+}
+
+fn note_failure<P: Process>(process: &Shared, failure: Option<&Exit>) {
+    if let Some(failure) = failure.filter(|_| P::IS_ESSENTIAL && !process.is_managed()) {
+        process.node.note_essential_failure(process.upid(), failure);
     }
 }
 

@@ -23,6 +23,15 @@
 //!   pool](crate::Context::run_blocking), or to a [pool of blocking workers](crate::pool::PoolBuilder::blocking).
 //! * Run long, low-priority work on a thread that has called [`lower_priority`].
 //!
+//! # When no thread can be started
+//!
+//! At a limit of processes, starting a node returns an error, and everything else waits. Blocking work, which includes
+//! name resolution, compression and serving files, waits for a thread of the blocking pool. That pool keeps one idle
+//! thread after its first use, so work continues during the shortage, one job at a time.
+//!
+//! tokio's `spawn_blocking` panics instead, and so do `tokio::fs` and `lookup_host`, which call it. Use
+//! [`run_blocking`] and [`resolve`](crate::resolve) in a program that must survive such a shortage.
+//!
 //! # Using tokio
 //!
 //! Actors and background tasks run in the context of the node's tokio runtime, so they can use tokio as they
@@ -56,6 +65,7 @@
 
 mod background;
 mod blocking;
+mod blocking_pool;
 mod budget;
 mod handoff;
 mod idle;
@@ -75,6 +85,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 pub use background::lower_priority;
+pub use blocking_pool::run_blocking;
 pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use blocking::BlockingThreads;
@@ -85,11 +96,14 @@ pub(crate) use task::{Task, Tasks};
 pub(crate) use tokio_worker::wake_consumer;
 pub(crate) use worker::defer_cleanup;
 
-use crate::Upid;
 use crate::mailbox::{Host, Ready};
+use crate::{Upid, panic};
 use pool::Pool;
 use tokio_scheduler::TokioScheduler;
 use tokio_worker::TokioWorkers;
+
+/// The wait between attempts to start a thread.
+pub(crate) const THREAD_RETRY_WAIT: Duration = Duration::from_millis(100);
 
 /// Runs a future to completion on a new tokio runtime. Use it in a `main` function that has no other need for
 /// tokio.
@@ -115,7 +129,10 @@ use tokio_worker::TokioWorkers;
 ///
 /// Panics if called from within another tokio runtime, which it would block.
 pub fn run<F: Future>(program: F) -> std::io::Result<F::Output> {
-    Ok(tokio::runtime::Runtime::new()?.block_on(program))
+    // tokio panics if it cannot start its threads.
+    let runtime = panic::catch(tokio::runtime::Runtime::new);
+    let runtime = runtime.unwrap_or_else(|panic| Err(io::Error::other(panic.text().to_owned())))?;
+    Ok(runtime.block_on(program))
 }
 
 /// The tokio handle and run queue of a node.
@@ -193,6 +210,24 @@ impl Runtime {
             Queue::Custom(scheduler) if self.schedules_blocking_work => Some(scheduler.blocking_time()),
             _ => None,
         }
+    }
+
+    /// Runs `job` on the blocking thread pool.
+    pub(crate) fn run_blocking(&self, job: impl FnOnce() + Send + 'static) {
+        let hold = self.is_own().then(|| self.hold_paused_time());
+        let job = move || {
+            let _hold = hold;
+            job();
+        };
+        blocking_pool::submit(&self.tokio, Box::new(job));
+    }
+
+    /// Keeps tokio's paused time from skipping ahead until the result is dropped. Only a blocking task of its own
+    /// does that. If tokio has no thread for one, the time may skip.
+    fn hold_paused_time(&self) -> std::sync::mpsc::Sender<()> {
+        let (hold, released) = std::sync::mpsc::channel();
+        drop(panic::catch(|| self.tokio.spawn_blocking(move || released.recv())));
+        hold
     }
 
     /// Calls `f` for each entry of `table`. With a custom scheduler, the order is deterministic.

@@ -65,7 +65,10 @@ impl Connector {
                 .await
                 .map_err(|error| format!("failed to connect to {}: {error}", path.display())),
             Target::Tcp { host, port, .. } => {
-                let stream = TcpStream::connect((host.as_str(), *port)).await;
+                let stream = match libprocess::resolve(format!("{host}:{port}")).await {
+                    Ok(addresses) => TcpStream::connect(addresses.as_slice()).await,
+                    Err(error) => Err(error),
+                };
                 let stream =
                     stream.map_err(|error| format!("failed to connect to {host}:{port}: {error}"))?;
                 // The socket still works if the option cannot be set.

@@ -1,16 +1,34 @@
 //! The thread that fires the timers of a running clock.
 
+use std::io;
 use std::sync::Arc;
 
 use tracing::error;
 
-use super::{Callback, ClockState, Shared};
+use super::{Callback, ClockState, Shared, State};
 use crate::panic;
+use crate::runtime::THREAD_RETRY_WAIT;
 
-/// Starts the driver thread, which exits when the last handle to the clock is dropped.
-pub(super) fn start(shared: Arc<Shared>) {
-    let thread = std::thread::Builder::new().name("clock".into());
-    thread.spawn(move || drive(&shared)).expect("failed to spawn the clock thread");
+/// Starts the driver thread unless it runs. It exits when the last handle to the clock is dropped.
+pub(super) fn start(shared: &Arc<Shared>, state: &mut State) -> io::Result<()> {
+    if !state.driven {
+        let shared = Arc::clone(shared);
+        std::thread::Builder::new().name("clock".into()).spawn(move || drive(&shared))?;
+        state.driven = true;
+    }
+    Ok(())
+}
+
+/// Retries [`start`] on the current tokio runtime until it succeeds. Outside one, the next timer retries.
+pub(super) fn start_later(shared: &Arc<Shared>) {
+    let Ok(runtime) = tokio::runtime::Handle::try_current() else { return };
+    let shared = Arc::downgrade(shared);
+    runtime.spawn(async move {
+        let is_refused = || shared.upgrade().is_some_and(|it| start(&it, &mut it.state.lock()).is_err());
+        while is_refused() {
+            tokio::time::sleep(THREAD_RETRY_WAIT).await;
+        }
+    });
 }
 
 fn drive(shared: &Shared) {

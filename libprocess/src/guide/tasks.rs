@@ -24,7 +24,7 @@
 //! impl Process for Banner {
 //!     fn initialize(&mut self, cx: &mut Context<Self>) {
 //!         cx.spawn_interval(Duration::from_secs(60), |_banner, cx| {
-//!             cx.spawn(tokio::fs::read_to_string("banner.txt"), |banner, _cx, text| {
+//!             cx.spawn_blocking(|| std::fs::read_to_string("banner.txt"), |banner, _cx, text| {
 //!                 banner.0 = text.unwrap_or_default();
 //!             });
 //!         });

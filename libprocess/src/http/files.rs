@@ -57,7 +57,7 @@ pub fn files(route: &str, root: impl Into<PathBuf>) -> impl Fn(Request) -> Reply
         let below = request.rest.trim_start_matches('/').strip_prefix(&route).unwrap_or_default().to_owned();
         let root = Arc::clone(&root);
         Reply::later(async move {
-            let served = tokio::task::spawn_blocking(move || serve_path(&root, &below, &request)).await;
+            let served = crate::run_blocking(move || serve_path(&root, &below, &request)).await;
             served.unwrap_or_else(|_| Response::internal_server_error("failed to read the file"))
         })
     }
@@ -172,7 +172,7 @@ fn send(mut response: Response, mut file: File, from: u64, length: u64, only_hea
     }
     tokio::spawn(async move {
         loop {
-            let read = tokio::task::spawn_blocking(move || {
+            let read = crate::run_blocking(move || {
                 let mut chunk = vec![0; CHUNK_BYTES];
                 let read = rest.read(&mut chunk);
                 (

@@ -144,8 +144,8 @@ impl NodeBuilder {
         self
     }
 
-    /// Sets how long the shutdown of the tokio runtime waits for handlers and background tasks that are running at
-    /// that moment. One that takes longer panics if it then uses a tokio timer. The default is half a second.
+    /// Sets how long the shutdown of the tokio runtime waits for handlers, background tasks and blocking work that are
+    /// running at that moment. One that takes longer panics if it then uses a tokio timer. The default is half a second.
     pub fn runtime_shutdown_timeout(mut self, timeout: Duration) -> Self {
         self.runtime_shutdown_timeout = timeout;
         self
@@ -217,6 +217,7 @@ impl NodeBuilder {
             None if self.tokio_time => Clock::of_tokio(runtime.clone()),
             None => Clock::system(),
         };
+        clock.start_driver()?;
         let (server, opening) = Server::new(self.server, listener);
         let dead_letters = self.dead_letters;
         #[cfg(feature = "metrics")]
@@ -246,6 +247,7 @@ impl NodeBuilder {
             asks: self.asks_timeout.map(Asks::new),
             numbers: AtomicU64::new(0),
             abandoned: AtomicBool::new(false),
+            essential_failure: Default::default(),
         };
         let node = Node { inner: Arc::new(inner) };
         node.remote().start(&node)?;

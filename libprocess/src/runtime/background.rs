@@ -1,9 +1,9 @@
 //! Low-priority threads for long-running work.
 
-use super::{tokio_worker, worker};
+use super::{blocking_pool, tokio_worker, worker};
 
 /// Permanently lowers the scheduling priority of the current thread. Does nothing on a worker thread, because
-/// all actors share those.
+/// all actors share those. A thread of the blocking pool exits after its current job.
 ///
 /// ```
 /// let adding = std::thread::spawn(|| {
@@ -15,6 +15,7 @@ use super::{tokio_worker, worker};
 pub fn lower_priority() {
     if !worker::is_worker_thread() && !tokio_worker::is_running() {
         libprocess_stout::lower_priority();
+        blocking_pool::retire_current_thread();
     }
 }
 

@@ -27,6 +27,8 @@ const IDLE_TICKS: u32 = 3;
 const STALLED_TICKS: u32 = 20;
 /// A handler is logged as slow once it has run for this many ticks.
 const SLOW_TICKS: u32 = 500;
+/// The ticks between attempts to start a reserve worker.
+const RETRY_TICKS: u64 = 100;
 
 static TICKS: AtomicU64 = AtomicU64::new(0);
 
@@ -125,6 +127,7 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
     let mut reserve = VecDeque::from(reserve);
     let mut seen: Vec<Samples> = pool.workers.iter().map(|_| Samples::default()).collect();
     let mut idle = 0;
+    let mut retry_at = 0;
     let mut slow = Vec::new();
     let began = Instant::now();
     loop {
@@ -149,8 +152,12 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
                 slow.push(running);
             }
         }
-        if stalled == pool.idle.workers() && pool.has_work() {
-            pool.start_reserve_worker(&mut reserve);
+        if stalled == pool.idle.workers()
+            && pool.has_work()
+            && ticks() >= retry_at
+            && !pool.start_reserve_worker(&mut reserve)
+        {
+            retry_at = ticks() + RETRY_TICKS;
         }
         let external_busy = pool.monitor.check_external_threads(&mut slow);
         pool.monitor.tokio_workers.rescue();

@@ -160,19 +160,21 @@ impl Pool {
         (pool, workers)
     }
 
-    /// Starts the next reserve worker.
-    pub(super) fn start_reserve_worker(&'static self, reserve: &mut VecDeque<Worker>) {
-        let Some(worker) = reserve.pop_front() else { return };
+    /// Starts the next reserve worker. Returns `false` if its thread cannot be started.
+    pub(super) fn start_reserve_worker(&'static self, reserve: &mut VecDeque<Worker>) -> bool {
+        let Some(worker) = reserve.pop_front() else { return true };
         let count = self.idle.workers();
         match spawn_pending(format!("worker-{count}"), move |worker: Worker| worker.run(self)) {
             Ok((sender, _)) => {
                 self.idle.add_worker();
                 // This cannot fail: the thread is waiting for its argument.
                 let _ = sender.send(worker);
+                true
             }
             Err(error) => {
                 warn!(%error, "slow handlers are blocking all workers, and spawning another worker failed");
-                reserve.clear();
+                reserve.push_front(worker);
+                false
             }
         }
     }

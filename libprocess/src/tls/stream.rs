@@ -113,7 +113,7 @@ impl Tls {
 
 /// Returns the reverse DNS name of an address, or the address itself if it has none.
 async fn name_of(ip: IpAddr) -> String {
-    let name = tokio::task::spawn_blocking(move || dns_lookup::lookup_addr(&ip)).await;
+    let name = crate::run_blocking(move || dns_lookup::lookup_addr(&ip)).await;
     name.ok().and_then(Result::ok).unwrap_or_else(|| ip.to_string())
 }
 

@@ -10,6 +10,8 @@ mod shutdown;
 mod slow_transitions;
 mod startup;
 mod tasks;
+#[cfg(target_os = "linux")]
+mod thread_shortage;
 mod timed_asks;
 mod verbs;
 mod with_tokio;

@@ -6,7 +6,8 @@ use bytes::Bytes;
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
-use tokio::task::spawn_blocking;
+
+use crate::run_blocking;
 
 /// The minimum size of a body that is compressed, if the client accepts gzip.
 pub(in crate::http) const COMPRESSION_BYTES_MIN: usize = 1024;
@@ -31,7 +32,7 @@ pub(in crate::http) async fn compress(body: Bytes) -> Option<Bytes> {
     if body.len() <= INLINE_BYTES_MAX {
         return compress_blocking(&body);
     }
-    spawn_blocking(move || compress_blocking(&body)).await.ok()?
+    run_blocking(move || compress_blocking(&body)).await.ok()?
 }
 
 /// Decompresses a body to at most `bytes_max` bytes.
@@ -43,7 +44,7 @@ pub(in crate::http) async fn decompress(body: Bytes, bytes_max: usize) -> Result
     if body.len() <= INLINE_BYTES_MAX / 64 {
         return decompress_blocking(&body, bytes_max);
     }
-    spawn_blocking(move || decompress_blocking(&body, bytes_max))
+    run_blocking(move || decompress_blocking(&body, bytes_max))
         .await
         .unwrap_or(Err(DecompressError::Malformed))
 }

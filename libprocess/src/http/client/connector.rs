@@ -1,6 +1,8 @@
 //! Connection establishment for the client.
 
 use std::fmt;
+use std::io;
+use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -10,7 +12,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use hyper::Uri;
 use hyper::rt::{Read, Write};
-use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::dns::Name;
 use hyper_util::client::legacy::connect::{Connected, Connection};
 use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
@@ -34,6 +36,27 @@ impl Connection for Stream {
     }
 }
 
+pub(super) type HttpConnector = hyper_util::client::legacy::connect::HttpConnector<Resolver>;
+
+/// Replaces hyper's resolver, which panics if no thread can be started.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Resolver;
+
+impl Service<Name> for Resolver {
+    type Response = std::vec::IntoIter<SocketAddr>;
+    type Error = io::Error;
+    type Future = BoxFuture<'static, io::Result<Self::Response>>;
+
+    fn poll_ready(&mut self, _context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, name: Name) -> Self::Future {
+        // The connector sets the port.
+        crate::resolve(format!("{name}:0")).map(|found| found.map(Vec::into_iter)).boxed()
+    }
+}
+
 /// A connector for `http` and `https` URLs, with a connect timeout.
 #[derive(Clone)]
 pub(super) struct Connector {
@@ -45,7 +68,7 @@ pub(super) struct Connector {
 
 impl Connector {
     pub(super) fn new(connect_timeout: Duration, trust: Trust, unix_socket: Option<Arc<Path>>) -> Self {
-        let mut http = HttpConnector::new();
+        let mut http = HttpConnector::new_with_resolver(Resolver);
         http.enforce_http(false);
         http.set_nodelay(true);
         // Responses have no timeout, so TCP keepalive is needed to detect a server that has disappeared.

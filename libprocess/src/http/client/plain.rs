@@ -3,12 +3,11 @@
 use std::sync::Arc;
 
 use hyper::Uri;
-use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
 use tower_service::Service;
 
-use super::connector::{self, Error};
+use super::connector::{self, Error, HttpConnector};
 use crate::http::AccessPolicy;
 
 pub(super) type Stream = TokioIo<TcpStream>;

@@ -8,7 +8,6 @@ use std::sync::{Arc, OnceLock};
 use hyper::Uri;
 use hyper_openssl::SslStream;
 use hyper_openssl::client::legacy::{HttpsConnector, MaybeHttpsStream};
-use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
 use libprocess_stout::host_check;
 use openssl::ssl::{SslConnector, SslConnectorBuilder, SslMethod, SslVerifyMode};
@@ -17,7 +16,7 @@ use tokio::net::TcpStream;
 use tower_service::Service;
 
 use super::ClientBuilder;
-use super::connector::{self, Error};
+use super::connector::{self, Error, HttpConnector};
 use crate::http::{AccessPolicy, Certificate};
 use crate::tls::{Settings, Subject, Tls, TlsError};
 

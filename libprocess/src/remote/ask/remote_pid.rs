@@ -202,10 +202,9 @@ impl HostTarget {
             Transport::Sockets(sockets) if sockets.peers.lock().closed => {
                 return Err(AskError::ConnectionLost);
             }
-            Transport::Sockets(_) => tokio::net::lookup_host((self.host.as_str(), self.port))
+            Transport::Sockets(_) => crate::resolve(format!("{}:{}", self.host, self.port))
                 .await
-                .map_err(|error| failed(&error))?
-                .collect(),
+                .map_err(|error| failed(&error))?,
         };
         match addresses[..] {
             [] => Err(failed(&"unknown host")),
