@@ -112,7 +112,7 @@ impl Input {
 
     /// Forwards standard input until it ends or the agent stops accepting it.
     pub(crate) async fn relay(self) -> anyhow::Result<InputEnd> {
-        let mut typed = stdin();
+        let mut typed = stdin()?;
         let mut resized = crate::os::resize_events()?;
         if self.terminal {
             self.resize();
@@ -151,9 +151,9 @@ pub(crate) fn tty_info() -> Option<TtyInfo> {
 
 /// Streams standard input from a dedicated thread. The blocking read cannot be canceled, so the thread may
 /// run until the process exits.
-fn stdin() -> mpsc::Receiver<Vec<u8>> {
+fn stdin() -> std::io::Result<mpsc::Receiver<Vec<u8>>> {
     let (sender, receiver) = mpsc::channel(1);
-    std::thread::spawn(move || {
+    std::thread::Builder::new().spawn(move || {
         let mut buffer = vec![0; INPUT_BYTES];
         let mut stdin = std::io::stdin().lock();
         while let Ok(count @ 1..) = stdin.read(&mut buffer) {
@@ -161,8 +161,8 @@ fn stdin() -> mpsc::Receiver<Vec<u8>> {
                 return;
             }
         }
-    });
-    receiver
+    })?;
+    Ok(receiver)
 }
 
 /// Detector for the detach key sequence.

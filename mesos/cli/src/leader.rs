@@ -86,11 +86,10 @@ pub(crate) async fn usable_redirect(by_name: Address, redirect: &ClientResponse)
     let Some(advertised) = pid.map(|pid| pid.address()).filter(|it| !it.ip().is_loopback()) else {
         return by_name;
     };
-    let resolved =
-        tokio::time::timeout(RESOLVE_TIMEOUT, tokio::net::lookup_host(by_name.authority().to_owned())).await;
+    let resolved = tokio::time::timeout(RESOLVE_TIMEOUT, libprocess::resolve(by_name.authority())).await;
     // Debian maps a machine's own name to a loopback address.
     let is_usable =
-        resolved.is_ok_and(|found| found.is_ok_and(|mut all| all.any(|it| !it.ip().is_loopback())));
+        resolved.is_ok_and(|found| found.is_ok_and(|all| all.iter().any(|it| !it.ip().is_loopback())));
     match is_usable {
         true => by_name,
         false => by_name.redirected(&format!("//{advertised}")).unwrap_or(by_name),

@@ -30,7 +30,7 @@ impl LocalMaster {
     pub(crate) async fn all(named: Option<&Leader>) -> Result<Vec<Self>> {
         let mut addresses = Vec::new();
         for address in named.map(Leader::named).unwrap_or_default() {
-            let resolved = tokio::net::lookup_host(address.authority()).await.into_iter().flatten();
+            let resolved = libprocess::resolve(address.authority()).await.into_iter().flatten();
             addresses.extend(resolved.filter(|it| is_on_this_machine(it.ip())));
         }
         if addresses.is_empty() {

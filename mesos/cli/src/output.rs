@@ -121,7 +121,7 @@ pub(crate) enum Stream {
 ///
 /// Fails if the write fails, with [`Closed`] on a broken pipe.
 pub(crate) async fn write(stream: Stream, bytes: Vec<u8>) -> anyhow::Result<()> {
-    tokio::task::spawn_blocking(move || write_blocking(stream, &bytes)).await?
+    libprocess::run_blocking(move || write_blocking(stream, &bytes)).await?
 }
 
 fn write_blocking(stream: Stream, mut bytes: &[u8]) -> anyhow::Result<()> {

@@ -138,8 +138,8 @@ fn needs_certificate() -> bool {
 /// Like [`act_as_owner`], if a request without a credential is about to go to another machine.
 pub(crate) async fn prepare_for(address: &Address) {
     let is_elsewhere = async || {
-        let resolved = tokio::net::lookup_host(address.authority()).await;
-        resolved.is_ok_and(|mut all| all.all(|it| !is_on_this_machine(it.ip())))
+        let resolved = libprocess::resolve(address.authority()).await;
+        resolved.is_ok_and(|all| all.iter().all(|it| !is_on_this_machine(it.ip())))
     };
     if needs_certificate() && address.url("").starts_with("http:") && is_elsewhere().await {
         act_as_owner().await;

@@ -24,6 +24,7 @@ pub(crate) use browser::Browser;
 pub(crate) use cluster::{Cluster, shared};
 pub(crate) use command::{
     Finished, curl, finish, finish_within, mesos, mesos_in_a_session, mesos_on_a_terminal,
+    mesos_with_open_files,
 };
 pub(crate) use daemon::Daemon;
 pub(crate) use driver::register_driver;

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::harness::{
     Cluster, Daemon, Framework, Scratch, Shell, TIMEOUT, command_task, framework_info, get, get_json, mesos,
-    until,
+    mesos_with_open_files, until,
 };
 
 #[test]
@@ -122,4 +122,22 @@ fn tasks_get_the_default_limit_of_open_files() {
     let cluster = Cluster::separate(1, &[], &["--default_container_open_files=321"]);
     let line = format!("run --master {} 'ulimit -Sn'", cluster.master());
     assert_eq!(Shell::of(&cluster).output(&line), "321\n");
+}
+
+#[test]
+fn agent_raises_its_own_limit_of_open_files_but_not_that_of_tasks() {
+    let cluster = Cluster::separate(0, &[], &[]);
+    let mut command = mesos_with_open_files(&cluster.scratch, "300:1000");
+    command.args(["agent", "--ip=127.0.0.1", "--port=0", "--registration_backoff_factor=10ms"]).args([
+        format!("--master={}", cluster.master()),
+        format!("--work_dir={}", cluster.scratch.join("agent")),
+        format!("--runtime_dir={}", cluster.scratch.join("runtime")),
+    ]);
+    let agent = Daemon::spawn(&cluster.scratch, "agent", command);
+    cluster.until_agents(1);
+    let limits = std::fs::read_to_string(format!("/proc/{}/limits", agent.pid())).unwrap();
+    let open_files = limits.lines().find_map(|line| line.strip_prefix("Max open files")).unwrap();
+    assert_eq!(open_files.split_whitespace().next(), Some("1000"));
+    let line = format!("run --master {} 'ulimit -Sn'", cluster.master());
+    assert_eq!(Shell::of(&cluster).output(&line), "300\n");
 }

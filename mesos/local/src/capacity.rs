@@ -19,7 +19,7 @@ const BYTES_PER_AGENT: u64 = 2 << 20;
 pub(crate) fn check(agents: usize) -> Result<(), StartError> {
     let mut limits = vec![(PORTS_END - PORTS_BEGIN, format!("the ports from {PORTS_BEGIN} upward"))];
     if let Some(files) = mesos_os::open_files_max() {
-        let text = format!("a limit of {files} open files (ulimit -n)");
+        let text = format!("a limit of {files} open files (ulimit -Hn)");
         limits.push((count(files.saturating_sub(FILES_RESERVED), FILES_PER_AGENT), text));
     }
     if let Some(bytes) = mesos_os::memory().map(|memory| memory.free) {

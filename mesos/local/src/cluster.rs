@@ -5,8 +5,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use futures::future::join_all;
-use libprocess::{Node, NodeBuilder};
+use futures::future::{join_all, select_all};
+use libprocess::{ActorFailure, Node, NodeBuilder};
 use mesos_agent::{Agent, AgentFlags};
 use mesos_daemon::flags::NetworkFlags;
 use mesos_daemon::security::Transport;
@@ -190,6 +190,12 @@ impl Cluster {
         });
         join_all(stops).await;
         self.master.shutdown().await;
+    }
+
+    /// Waits until an essential actor of the master or of an agent has failed.
+    pub async fn essential_failure(&self) -> ActorFailure {
+        let nodes = self.agents.iter().map(|(node, _)| node).chain([&self.master]);
+        select_all(nodes.map(|node| Box::pin(node.essential_failure()))).await.0
     }
 
     /// Returns the master's node, on whose port other actors can serve too.

@@ -75,6 +75,7 @@ pub(super) fn options(
         pid: upid.to_string(),
         registration_timeout: flags.executor_registration_timeout,
         docker_pull_timeout: flags.docker_pull_timeout,
+        docker_stop_timeout: flags.docker_stop_timeout,
         reregistration_timeout: flags.executor_reregistration_timeout.unwrap_or(REREGISTRATION_WAIT),
         late_executors: match flags.executor_reregistration_timeout {
             Some(_) => LateExecutors::Kill,

@@ -459,7 +459,7 @@ impl Follower {
     async fn report_final_status(&mut self, interrupts: &mut Interrupts) {
         let Some(text) = self.final_status.take() else { return };
         let progress = self.progress.clone();
-        let printed = tokio::task::spawn_blocking(move || progress.warn(&text));
+        let printed = libprocess::run_blocking(move || progress.warn(&text));
         tokio::select! {
             _ = printed => {}
             () = tokio::time::sleep(FORCED_REPORT_TIMEOUT), if self.forced => {}

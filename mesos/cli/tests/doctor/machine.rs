@@ -39,7 +39,7 @@ fn warning_is_one_line_and_fails_only_with_strict() {
 #[test]
 fn normal_user_sees_the_low_file_limit_of_a_daemon_of_root() {
     let Some(sandbox) = Sandbox::new() else { return };
-    let master = start("prlimit --nofile=512:8192 mesos master --work_dir=/var/lib/mesos");
+    let master = start("prlimit --nofile=256:512 mesos master --work_dir=/var/lib/mesos");
     let diagnosis = Diagnosis::new(sandbox.shell(&format!("{master}\n{AS_NOBODY} mesos doctor --json")));
     diagnosis.assert_codes(&["error file-limit"]);
     diagnosis.assert_reports("file-limit", "master process ");

@@ -29,6 +29,13 @@ pub(crate) fn mesos_in_a_session(scratch: &Scratch) -> Command {
     command
 }
 
+/// Like [`mesos`], but with these limits on open files, as `SOFT:HARD`.
+pub(crate) fn mesos_with_open_files(scratch: &Scratch, limits: &str) -> Command {
+    let mut command = command(scratch, "prlimit");
+    command.args([&format!("--nofile={limits}"), env!("CARGO_BIN_EXE_mesos")]);
+    command
+}
+
 fn command(scratch: &Scratch, program: &str) -> Command {
     let mut command = Command::new(program);
     for (name, _) in std::env::vars_os() {

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use libprocess::run_blocking;
 use mesos_discovery::dns::Zones;
 use mesos_discovery::{Instance, Update};
 use parking_lot::{RwLock, RwLockReadGuard};
 use tokio::sync::Notify;
-use tokio::task::spawn_blocking;
 use tracing::warn;
 
 /// The least time between two writes of the file.
@@ -29,7 +29,7 @@ impl Store {
     /// Starts with the zones in the file. The job servers replace them, so an unreadable file is no error.
     pub(crate) async fn open(path: PathBuf) -> Self {
         let file = path.clone();
-        let saved = spawn_blocking(move || load(&file)).await.map_err(io::Error::other).flatten();
+        let saved = run_blocking(move || load(&file)).await.map_err(io::Error::other).flatten();
         let saved = saved.unwrap_or_else(|error| {
             warn!(path = %path.display(), %error, "ignoring the saved DNS records");
             Saved::new()
@@ -58,7 +58,7 @@ impl Store {
         loop {
             self.changed.notified().await;
             let store = Arc::clone(&self);
-            if let Ok(Err(error)) = spawn_blocking(move || store.save()).await {
+            if let Ok(Err(error)) = run_blocking(move || store.save()).await {
                 warn!(path = %self.path.display(), %error, "failed to save the DNS records");
             }
             tokio::time::sleep(SAVE_INTERVAL).await;

@@ -97,7 +97,9 @@ impl Upstream {
         {
             return settings.clone();
         }
-        let settings = Settings::parse(&tokio::fs::read(&self.file).await.unwrap_or_default(), &self.own);
+        let file = self.file.clone();
+        let content = libprocess::run_blocking(move || std::fs::read(file).unwrap_or_default()).await;
+        let settings = Settings::parse(&content.unwrap_or_default(), &self.own);
         *known = Some((Instant::now(), settings.clone()));
         settings
     }

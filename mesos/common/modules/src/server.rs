@@ -5,7 +5,6 @@ use std::net::SocketAddr;
 
 use libprocess::Node;
 use libprocess_grpc::{ServerBuilder, ServerError};
-use tokio::sync::oneshot;
 
 /// The environment variable with the endpoint that a module must listen on: `unix:///PATH` or `IP:PORT`. The
 /// daemon sets it when it launches the module.
@@ -53,15 +52,8 @@ pub async fn serve(server: ServerBuilder) -> Result<(), ServeError> {
 
 /// Completes when standard input reaches end of file, if it is a pipe. The daemon holds the write end.
 async fn parent_exited() {
-    let (gone, receiver) = oneshot::channel::<()>();
     if crate::os::stdin_is_pipe() {
-        // Use a plain thread, because a blocking read on one of tokio's threads would prevent the runtime
-        // from shutting down.
-        std::thread::spawn(move || {
-            let _ = io::copy(&mut io::stdin(), &mut io::sink());
-            let _ = gone.send(());
-        });
-        let _ = receiver.await;
+        let _ = libprocess::run_blocking(|| io::copy(&mut io::stdin(), &mut io::sink())).await;
     } else {
         std::future::pending::<()>().await;
     }

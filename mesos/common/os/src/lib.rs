@@ -7,6 +7,7 @@
 
 mod exit_status;
 mod os;
+pub mod shortage;
 mod signal;
 
 pub use exit_status::ExitStatus;
@@ -20,6 +21,21 @@ pub struct Space {
     pub total: u64,
     /// The part that is not in use.
     pub free: u64,
+}
+
+/// The size of a file system, and what is free on it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Disk {
+    /// The capacity in bytes.
+    pub total: u64,
+    /// The bytes that are not in use.
+    pub free: u64,
+    /// The free bytes that a user other than root may take.
+    pub available: u64,
+    /// The number of inodes, or zero if the file system has no fixed number.
+    pub inodes: u64,
+    /// The inodes that are not in use.
+    pub inodes_free: u64,
 }
 
 /// Where a socket is, as seen from this process.

@@ -36,6 +36,6 @@ impl Metrics {
 
 /// Measures the cache directory, since other processes write to the cache.
 async fn used_bytes(cache: Option<Cache>) -> Option<f64> {
-    let size = tokio::task::spawn_blocking(move || cache.map_or(Ok(0), |cache| cache.size()));
+    let size = libprocess::run_blocking(move || cache.map_or(Ok(0), |cache| cache.size()));
     Some(size.await.ok()?.ok()? as f64)
 }

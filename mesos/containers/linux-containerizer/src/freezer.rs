@@ -134,10 +134,10 @@ fn hold(directory: &ContainerDir) -> Result<(), FreezeError> {
     let _ = SigSet::from_iter([Signal::SIGHUP, Signal::SIGINT, Signal::SIGTERM]).thread_block();
     let target: Target = directory.read_json(STAGE)?.ok_or(FreezeError::Canceled)?;
     let (sender, closed) = mpsc::channel();
-    std::thread::spawn(move || {
+    std::thread::Builder::new().spawn(move || {
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
         let _ = sender.send(());
-    });
+    })?;
     let limit = Limit { closed, started: Instant::now(), timeout: target.timeout };
     let mut stopped = Vec::new();
     let held = target.freeze(&limit, &mut stopped).and_then(|()| {

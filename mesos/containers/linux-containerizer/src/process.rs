@@ -1,11 +1,13 @@
 //! The containerizer actor, which tracks all containers.
 
 mod destroy;
+mod disk;
 mod freeze;
 mod inspect;
 mod lists;
 mod recover;
 mod remove;
+mod signal;
 mod update;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -78,6 +80,7 @@ struct Container {
     /// The latest progress of fetching them.
     download: Option<Download>,
     timeline: Timeline,
+    disk: disk::Measurements,
     /// Dropped to interrupt the isolators that are preparing the container.
     alive: Option<Sender<()>>,
 }
@@ -235,6 +238,7 @@ impl ContainerizerProcess {
             !images::wanted(&config).is_empty() || is_debug && parent.is_some_and(|it| it.record.has_image);
         let record = Record {
             has_image,
+            has_enforced_size: true,
             placement: match parent {
                 Some(parent) => parent.record.placement.clone(),
                 None => self.options.isolation.placement(has_image || process.is_some()),
@@ -303,6 +307,7 @@ impl ContainerizerProcess {
             fetches: !plan.config.command.uris.is_empty(),
             download: None,
             timeline: Timeline::default(),
+            disk: disk::Measurements::default(),
             alive: Some(alive),
         };
         info!(container = %plan.id, sandbox = %plan.sandbox.display(), "launching container");
@@ -485,9 +490,10 @@ impl ContainerizerProcess {
         let directory = self.runtime.container(&id);
         let scanner = Arc::clone(&self.scanner);
         let (promise, signaled) = Promise::pair();
-        cx.run_blocking(
-            move || kill_command(&directory, helper, signal, &scanner),
+        cx.run(
+            signal::urgently(move || kill_command(&directory, helper, signal, &scanner)),
             move |p, cx, sent| {
+                let sent = sent.unwrap_or(false);
                 // Processes frozen by the cgroups v1 freezer die only after they are thawed.
                 let is_there = p.containers.get(&id).and_then(Container::process) == Some(helper);
                 if sent && signal == Signal::SIGKILL && is_there {
@@ -507,10 +513,13 @@ impl ContainerizerProcess {
         let Ok(id) = Id::new(id) else { return Future::ready(None) };
         let Some(container) = self.containers.get(&id) else {
             let removed = self.limited.iter().rfind(|(other, _)| *other == id);
-            return Future::ready(removed.map(|(_, termination)| termination.clone()));
+            let root_cause = || self.containers.get(&id.root())?.cause.clone();
+            return Future::ready(removed.map(|(_, termination)| termination.clone()).or_else(root_cause));
         };
-        if container.cause.is_some() {
-            return Future::ready(container.cause.clone());
+        // A container also ends because of a limit of its root.
+        let root_cause = self.containers.get(&id.root()).and_then(|root| root.cause.as_ref());
+        if let Some(cause) = container.cause.as_ref().or(root_cause) {
+            return Future::ready(Some(cause.clone()));
         }
         let subject = Subject::new(&self.runtime, &id, container.record.clone());
         let isolation = self.options.isolation.clone();

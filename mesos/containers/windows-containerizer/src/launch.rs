@@ -171,7 +171,7 @@ impl Launch {
         work: impl FnOnce(&Self) -> Result<T, ContainerError> + Send + 'static,
     ) -> Result<T, ContainerError> {
         let launch = Arc::clone(self);
-        tokio::task::spawn_blocking(move || work(&launch))
+        libprocess::run_blocking(move || work(&launch))
             .await
             .map_err(|error| self.failed(error.to_string()))?
     }

@@ -286,6 +286,15 @@ pub enum Input {
     },
     /// A disconnected executor's time to return and receive the kill of this task has expired.
     PendingKillTimeout(RunKey, TaskId),
+    /// The deadline of a kill has passed.
+    KillOverdue {
+        /// The executor run.
+        run: RunKey,
+        /// The killed task.
+        task: TaskId,
+        /// The deadline for which the timer was set. Another one may have replaced it.
+        deadline: stout::Time,
+    },
     /// The executor's shutdown grace period expired.
     ShutdownTimeout(RunKey),
     /// The master requests that all tasks be killed.
@@ -515,6 +524,8 @@ pub enum Effect {
     After(Duration, Box<Input>),
     /// Schedule these paths for garbage collection.
     Collect(Vec<Garbage>),
+    /// Like [`Effect::Collect`], for an executor with a task that did not finish. Its output is spared for longer.
+    CollectFailed(Vec<Garbage>),
     /// Write the sentinel file that marks a run as completed and fully reported.
     MarkCompleted(PathBuf),
     /// Expose the sandbox through the `/files` endpoints.

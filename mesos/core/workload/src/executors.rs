@@ -87,7 +87,7 @@ impl Workload {
         if !is_reregistration {
             self.send_subscribed(framework, executor, &link, out);
         }
-        self.send_pending_kills(&run, out);
+        self.send_pending_kills(&run, now, out);
         out.push(Effect::Prepare { run, files: Vec::new(), resources, tasks });
     }
 

@@ -1,5 +1,7 @@
 //! Killing tasks, and shutting down and updating frameworks.
 
+mod deadline;
+
 use mesos_api::v1::{
     ExecutorId, FrameworkId, FrameworkInfo, KillPolicy, TaskId, TaskState, executor, task_status::Reason,
 };
@@ -52,12 +54,13 @@ impl Workload {
                 self.stop_if_never_used(framework, &id.value, out);
             }
             ExecutorState::Registering | ExecutorState::Running if !executor.is_connected() => {
-                self.defer_kill(key_of(executor), task, kill_policy, out);
+                self.defer_kill(key_of(executor), task, kill_policy, now, out);
             }
             ExecutorState::Registering | ExecutorState::Running => {
                 let event =
                     executor::Event::kill(executor::event::Kill { task_id: task.clone(), kill_policy });
                 out.push(send(framework, &id, &link, event));
+                self.watch_kill(&key_of(executor), task, kill_policy, now, out);
             }
         }
     }

@@ -10,6 +10,7 @@ use mesos_api::v1::{self, ExecutorInfo, FrameworkId, FrameworkInfo, Task, TaskIn
 use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
 use mesos_updates::Uuid;
+use stout::Time;
 
 use crate::{Termination, resources::collect};
 
@@ -123,10 +124,41 @@ pub struct Executor {
     pub completing: BTreeSet<String>,
     /// The command line of each task, for display. It is not checkpointed.
     pub commands: BTreeMap<String, std::sync::Arc<str>>,
-    /// The kills that wait for the executor to reconnect, by task ID.
-    pub pending_kills: BTreeMap<String, Option<v1::KillPolicy>>,
+    /// The kills that the agent has to deliver or enforce, by task ID.
+    pub pending_kills: BTreeMap<String, PendingKill>,
     /// The reason that the agent is destroying the container.
     pub pending_termination: Option<Termination>,
+}
+
+/// The kill of a task that has not terminated yet.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum PendingKill {
+    /// It waits for the executor to reconnect.
+    Deferred {
+        /// The policy of the request.
+        policy: Option<v1::KillPolicy>,
+    },
+    /// It has been sent to a bundled executor.
+    Sent {
+        /// The policy of the request.
+        policy: Option<v1::KillPolicy>,
+        /// When the agent destroys the task's container.
+        deadline: Time,
+    },
+    /// The agent is destroying the task's container.
+    Forced {
+        /// When the agent destroys the executor's container too.
+        deadline: Time,
+    },
+}
+
+impl PendingKill {
+    pub(crate) fn deadline(&self) -> Option<Time> {
+        match *self {
+            Self::Deferred { .. } => None,
+            Self::Sent { deadline, .. } | Self::Forced { deadline } => Some(deadline),
+        }
+    }
 }
 
 impl Framework {
@@ -218,6 +250,11 @@ impl Executor {
     /// Returns whether this is the built-in default executor, which runs task groups.
     pub fn is_default(&self) -> bool {
         self.info.r#type() == v1::executor_info::Type::Default
+    }
+
+    /// Returns whether this is one of the agent's own executors, and not a framework's.
+    pub(crate) fn is_bundled(&self) -> bool {
+        self.for_command_task || self.is_default()
     }
 
     /// Returns whether the executor is running and can receive events.
@@ -355,6 +392,9 @@ impl Executor {
         }
         task.statuses.push(status.clone());
         task.state = status.state;
+        if terminal {
+            self.pending_kills.remove(id);
+        }
         let tasks = if terminal { &mut self.terminated } else { &mut self.launched };
         tasks.insert(id.clone(), task);
         Ok(())

@@ -49,6 +49,8 @@ pub struct Options {
     /// `--docker_pull_timeout`. It extends `registration_timeout` for a custom executor in a Docker container,
     /// whose image the engine pulls after the launch.
     pub docker_pull_timeout: Duration,
+    /// `--docker_stop_timeout`, which extends the default grace period of a task in a Docker container.
+    pub docker_stop_timeout: Duration,
     /// How long recovery waits for executors to reregister.
     pub reregistration_timeout: Duration,
     /// What happens to executors that take longer.
@@ -103,6 +105,7 @@ impl Options {
             endpoint: endpoint.to_owned(),
             registration_timeout: Duration::from_secs(60),
             docker_pull_timeout: Duration::from_mins(30),
+            docker_stop_timeout: Duration::ZERO,
             reregistration_timeout: REREGISTRATION_WAIT,
             late_executors: LateExecutors::Keep,
             authentication_delay_max: Duration::ZERO,

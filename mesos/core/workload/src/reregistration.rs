@@ -8,10 +8,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use mesos_api::v1::{FrameworkId, KillPolicy, TaskId, executor, task_status::Reason};
-use stout::duration;
+use stout::{Time, duration};
 
 use crate::environment::shutdown_grace_period;
 use crate::executors::send;
+use crate::model::PendingKill;
 use crate::{
     Effect, Executor, ExecutorState, Input, LateExecutors, Link, Phase, RunKey, Termination, Workload,
 };
@@ -90,28 +91,43 @@ impl Workload {
         run: RunKey,
         task: &TaskId,
         policy: Option<KillPolicy>,
+        now: Time,
         out: &mut Vec<Effect>,
     ) {
         let (default, delay) = (self.options.shutdown_grace_period, self.options.authentication_delay_max);
         let Some(executor) = self.run_mut(&run) else { return };
+        if executor.pending_kills.get(&task.value).is_some_and(|kill| kill.deadline().is_some()) {
+            return self.watch_kill(&run, task, policy, now, out);
+        }
         let Some(launched) = executor.launched.get(&task.value) else { return };
         let period = policy.or(launched.kill_policy).and_then(|policy| policy.grace_period);
         let nanos = period.and_then(|period| u64::try_from(period.nanoseconds).ok());
         let grace =
             shutdown_grace_period(default, &executor.info).max(Duration::from_nanos(nanos.unwrap_or(0)));
         // Schedulers repeat their kills.
-        if executor.pending_kills.insert(task.value.clone(), policy) != Some(policy) {
+        let kill = PendingKill::Deferred { policy };
+        if executor.pending_kills.insert(task.value.clone(), kill) != Some(kill) {
             let timeout = Input::PendingKillTimeout(run, task.clone());
             out.push(Effect::After(grace.saturating_add(delay), Box::new(timeout)));
         }
     }
 
-    pub(crate) fn send_pending_kills(&mut self, run: &RunKey, out: &mut Vec<Effect>) {
+    /// Sends the kills that an executor may have missed while it was disconnected. Their grace periods start now.
+    pub(crate) fn send_pending_kills(&mut self, run: &RunKey, now: Time, out: &mut Vec<Effect>) {
         let Some(executor) = self.run_mut(run) else { return };
-        for (value, kill_policy) in std::mem::take(&mut executor.pending_kills) {
-            let event =
-                executor::Event::kill(executor::event::Kill { task_id: TaskId { value }, kill_policy });
-            out.push(send(&run.framework, &run.executor, &executor.link, event));
+        let link = executor.link.clone();
+        let mut missed = Vec::new();
+        executor.pending_kills.retain(|task, kill| match *kill {
+            PendingKill::Deferred { policy } | PendingKill::Sent { policy, .. } => {
+                missed.push((TaskId { value: task.clone() }, policy));
+                false
+            }
+            PendingKill::Forced { .. } => true,
+        });
+        for (task, kill_policy) in missed {
+            let event = executor::Event::kill(executor::event::Kill { task_id: task.clone(), kill_policy });
+            out.push(send(&run.framework, &run.executor, &link, event));
+            self.watch_kill(run, &task, kill_policy, now, out);
         }
     }
 
@@ -119,7 +135,7 @@ impl Workload {
         let Some(executor) = self.run_mut(run) else { return };
         let is_live = matches!(executor.state, ExecutorState::Registering | ExecutorState::Running);
         let id = &task.value;
-        if is_live && executor.pending_kills.contains_key(id) && executor.launched.contains_key(id) {
+        if is_live && matches!(executor.pending_kills.get(id), Some(PendingKill::Deferred { .. })) {
             let message = format!("Executor did not reconnect to the agent in time to kill task '{id}'");
             self.destroy_disconnected(&run.framework, &run.executor.value, message, out);
         }
@@ -128,7 +144,7 @@ impl Workload {
 
 impl Executor {
     /// Returns the pending kills of a terminated executor, if the agent has carried them out by destroying it.
-    pub(crate) fn take_completed_kills(&mut self) -> BTreeMap<String, Option<KillPolicy>> {
+    pub(crate) fn take_completed_kills(&mut self) -> BTreeMap<String, PendingKill> {
         let kills = std::mem::take(&mut self.pending_kills);
         if self.pending_termination.is_some() { kills } else { BTreeMap::new() }
     }

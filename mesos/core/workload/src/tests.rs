@@ -4,6 +4,7 @@
 mod corrupt_resources;
 mod evacuation;
 mod kill;
+mod kill_deadline;
 mod launch;
 mod operations;
 mod oversubscription;
@@ -12,5 +13,6 @@ mod providers;
 mod recovery;
 mod reservations;
 mod resize;
+mod sizes;
 mod termination;
 mod world;

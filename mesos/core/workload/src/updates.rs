@@ -145,6 +145,7 @@ impl Workload {
         keep: CheckpointPolicy,
         out: &mut Vec<Effect>,
     ) -> bool {
+        self.explain_forced_kill(&mut update);
         self.record_drained(&mut update);
         let (framework, task) = (update.framework_id.clone(), update.status.task_id.clone());
         let agent = self.agent_id().value;

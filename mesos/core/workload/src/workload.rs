@@ -260,6 +260,7 @@ impl Workload {
                 self.downloads_inspected(run, since_download, out);
             }
             Input::PendingKillTimeout(run, task) => self.pending_kill_timeout(&run, &task, out),
+            Input::KillOverdue { run, task, deadline } => self.kill_overdue(&run, &task, deadline, now, out),
             Input::ShutdownTimeout(run) => self.shutdown_timeout(&run, out),
             Input::Evacuate => self.evacuation = self.evacuation.or(Some(Evacuation::Requested)),
             Input::EvacuationKillTimeout(run) => self.evacuation_kill_timeout(&run, out),
@@ -361,7 +362,12 @@ impl Workload {
             out.push(Effect::MarkCompleted(self.layout.sentinel(run)));
         }
         out.push(Effect::Close(executor.link.clone()));
-        out.push(Effect::Collect(self.executor_garbage(&executor, whole, true)));
+        let garbage = self.executor_garbage(&executor, whole, true);
+        let mut tasks = executor.completed.iter().chain(executor.terminated.values());
+        match tasks.all(|task| task.state() == mesos_api::v1::TaskState::TaskFinished) {
+            true => out.push(Effect::Collect(garbage)),
+            false => out.push(Effect::CollectFailed(garbage)),
+        }
     }
 
     /// Removes a framework that has no executors and no pending launches.

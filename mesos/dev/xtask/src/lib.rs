@@ -20,4 +20,6 @@ pub mod readme;
 mod releases;
 #[cfg(test)]
 mod systems;
+#[cfg(test)]
+mod threads;
 pub mod workspace;

@@ -8,6 +8,7 @@ use libprocess::http::{Client, ClientResponse, HeaderMap, Method};
 use mesos_api::FOR_TASK_HEADER;
 use mesos_api::v1::network_info::Protocol;
 use mesos_api::v1::{CheckInfo, CommandInfo, HealthCheck, check_info, health_check};
+use mesos_os::shortage;
 use stout::error::chain;
 use tokio::net::TcpStream;
 
@@ -112,8 +113,21 @@ impl Probe {
         }
     }
 
-    /// Runs the probe once, for at most `timeout`.
+    /// Runs the probe once, for at most `timeout`. A failure on an exhausted host says nothing about the task.
     pub(crate) async fn run(&self, runner: &dyn CommandRunner, timeout: Option<Duration>) -> Outcome {
+        let outcome = self.attempt(runner, timeout).await;
+        let is_excused = match (self, &outcome) {
+            (_, Outcome::Exited(0) | Outcome::Answered(_) | Outcome::Connected | Outcome::Interrupted) => {
+                false
+            }
+            (Self::Command(_), _) => shortage::lacks_descriptors() || host_lacks_processes(),
+            (Self::Http { .. } | Self::Tcp(_), _) => shortage::lacks_descriptors(),
+            (Self::InvalidPort(_), _) => false,
+        };
+        if is_excused { Outcome::Interrupted } else { outcome }
+    }
+
+    async fn attempt(&self, runner: &dyn CommandRunner, timeout: Option<Duration>) -> Outcome {
         match self {
             Self::Command(command) => runner.run(command, timeout).await,
             Self::Http { url, headers } => {
@@ -123,6 +137,14 @@ impl Probe {
             Self::InvalidPort(port) => Outcome::Failed(format!("invalid port {port}")),
         }
     }
+}
+
+/// Returns whether no process can be started, although the task has not used up its container's own limit.
+fn host_lacks_processes() -> bool {
+    // A sandbox is named after its container.
+    let sandbox = std::env::var("MESOS_DIRECTORY").unwrap_or_default();
+    shortage::lacks_processes()
+        && !sandbox.rsplit_once('/').is_some_and(|(_, id)| mesos_os::is_at_pid_limit_of(id))
 }
 
 const LOOPBACK: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);

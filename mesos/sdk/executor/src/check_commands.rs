@@ -44,8 +44,7 @@ impl Processes {
         let outcome = within(timeout, async { Outcome::of_wait_status(ended.as_mut().await) }).await;
         if outcome == Outcome::TimedOut {
             // Kill the process immediately, then reap it so that it does not remain a zombie.
-            let killed = tokio::task::spawn_blocking(move || child.signal(Signal::SIGKILL)).await;
-            if matches!(killed, Ok(Ok(()))) {
+            if child.signal(Signal::SIGKILL).is_ok() {
                 ended.await;
             }
         }

@@ -56,7 +56,7 @@ pub(crate) fn origin(master: &str) -> String {
 pub(crate) async fn resolved(master: String) -> String {
     let origin = origin(&master);
     let Some((scheme, authority)) = origin.split_once("://") else { return master };
-    let found = tokio::net::lookup_host(authority).await.into_iter().flatten();
+    let found = libprocess::resolve(authority).await.into_iter().flatten();
     found.min_by_key(std::net::SocketAddr::is_ipv6).map_or(master, |address| format!("{scheme}://{address}"))
 }
 

@@ -106,6 +106,14 @@ pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, 
     Ok(watched(&incoming, &id, response))
 }
 
+/// Replaces the error of a session with 503 if the agent is exhausted, so that it does not count as a failed check.
+fn unless_exhausted(error: ErrorResponse) -> ErrorResponse {
+    match mesos_os::shortage::is_exhausted() {
+        true => Response::service_unavailable("the agent is short of processes or file descriptors"),
+        false => error,
+    }
+}
+
 /// A nested container session in progress.
 struct Session {
     containerizer: Arc<dyn Containerizer>,
@@ -122,7 +130,7 @@ impl Session {
                 return;
             }
             Err(error) => {
-                let _ = sender.send(Err(error));
+                let _ = sender.send(Err(unless_exhausted(error)));
                 return;
             }
         }
@@ -131,7 +139,7 @@ impl Session {
                 self.containerizer.attach(&self.id).await.map_err(|error| common::failed(&error))?;
             attachment.output().await.map_err(attach_error_response)
         };
-        match attached.await {
+        match attached.await.map_err(unless_exhausted) {
             Ok(output) => {
                 let (stream, response) = self.relay.open();
                 // If the client is gone, dropping the response closes the stream.

@@ -4,7 +4,6 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use mesos_linux_containerizer::{DefaultIsolation, IsolationOptions, has_containers_in};
-use nix::sys::resource::{Resource, getrlimit};
 use nix::unistd::geteuid;
 
 use crate::AgentFlags;
@@ -75,8 +74,10 @@ pub(crate) fn settle_isolation(flags: &mut AgentFlags) -> Option<String> {
         let limits_memory = lists(flags, &["cgroups/mem", "cgroups/all", "cgroups"]);
         flags.cgroups_limit_swap = Some(limits_memory && host.can_limit_swap());
     }
-    if getrlimit(Resource::RLIMIT_NOFILE).is_ok_and(|(soft, _)| soft > OPEN_FILES_MAX) {
-        flags.default_container_open_files.get_or_insert(OPEN_FILES_MAX);
+    // Containers do not inherit the limit that the agent has raised for itself.
+    let open_files = mesos_os::inherited_open_files().map(|inherited| inherited.min(OPEN_FILES_MAX));
+    if mesos_os::open_files_max() > open_files {
+        flags.default_container_open_files = flags.default_container_open_files.or(open_files);
     }
     unenforced
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::Context as _;
-use mesos_os::Space;
+use mesos_os::Disk;
 
 use super::{Fact, reason, within};
 use crate::os::facts::{DaemonProcess, MissingControllers};
@@ -32,7 +32,7 @@ pub(super) struct Hostname {
 
 pub(super) struct WorkDir {
     pub(super) path: PathBuf,
-    pub(super) space: Fact<Space>,
+    pub(super) space: Fact<Disk>,
 }
 
 impl Machine {
@@ -51,7 +51,7 @@ impl Machine {
         Self {
             hostname: blocking(timeout, hostname).await,
             daemons,
-            open_files_max: mesos_os::open_files_max(),
+            open_files_max: mesos_os::attainable_open_files(),
             missing_controllers: blocking(timeout, inspection::missing_controllers).await,
             failing_units: blocking(timeout, inspection::failing_units).await,
             work_dirs,
@@ -64,7 +64,7 @@ async fn blocking<T: Send + 'static>(
     timeout: Duration,
     work: impl FnOnce() -> anyhow::Result<T> + Send + 'static,
 ) -> Fact<T> {
-    within(timeout, async { tokio::task::spawn_blocking(work).await? }).await.map_err(reason)
+    within(timeout, async { libprocess::run_blocking(work).await? }).await.map_err(reason)
 }
 
 fn work_dirs_in_use(daemons: &[DaemonProcess]) -> BTreeSet<PathBuf> {
@@ -74,7 +74,7 @@ fn work_dirs_in_use(daemons: &[DaemonProcess]) -> BTreeSet<PathBuf> {
     daemons.iter().map(|it| it.work_dir.clone().unwrap_or_else(inspection::default_work_dir)).collect()
 }
 
-fn space(directory: &Path) -> anyhow::Result<Space> {
+fn space(directory: &Path) -> anyhow::Result<Disk> {
     let space = match (mesos_os::disk(directory), directory.parent()) {
         // The first start of a packaged daemon creates the default directory.
         (Err(error), Some(parent))

@@ -110,7 +110,7 @@ fn is_local_host(host: &str) -> bool {
 async fn is_from_owner(connection: &Inbound) -> bool {
     let identify = |local: SocketAddr, peer| -> Shared<BoxFuture<'static, bool>> {
         let is_owner = move || LocalPeer::connected(local, peer).is_some_and(|it| it.is_owner());
-        tokio::task::spawn_blocking(is_owner).map(Result::unwrap_or_default).boxed().shared()
+        libprocess::run_blocking(is_owner).map(Result::unwrap_or_default).boxed().shared()
     };
     match connection.local.and_then(|local| connection.note(|| identify(local, connection.peer))) {
         Some(lookup) => lookup.clone().await,

@@ -36,7 +36,11 @@ impl KillDeadline {
         tokio::spawn(async move {
             interrupts.next().await;
             // Unlike a task, a thread outlives the runtime, whose shutdown can also block.
-            thread::spawn(move || exit_after(limit.saturating_add(CLEANUP_TIMEOUT)));
+            let limit = limit.saturating_add(CLEANUP_TIMEOUT);
+            if thread::Builder::new().spawn(move || exit_after(limit)).is_err() {
+                tokio::time::sleep(limit).await;
+                std::process::exit(INTERRUPTED.into());
+            }
         });
         Ok(Self { limit, at: None })
     }
@@ -63,7 +67,8 @@ impl KillDeadline {
 fn exit_after(limit: Duration) {
     thread::sleep(limit.saturating_sub(MESSAGE_TIMEOUT));
     // Standard error may be what blocks the command.
-    thread::spawn(|| note("exiting before the cleanup has finished: the task may still be running"));
+    let _ = thread::Builder::new()
+        .spawn(|| note("exiting before the cleanup has finished: the task may still be running"));
     thread::sleep(MESSAGE_TIMEOUT);
     std::process::exit(INTERRUPTED.into());
 }

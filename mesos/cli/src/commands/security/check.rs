@@ -166,7 +166,7 @@ async fn read_certificates(directory: &Path, daemons: Vec<(Role, Api)>) -> Resul
     let read = |(number, (_, api)): (usize, (Role, Api))| {
         let (directory, file) = (directory.to_owned(), scratch.path().join(number.to_string()));
         let address = api.url("").split('/').nth(2).unwrap_or_default().to_owned();
-        tokio::task::spawn_blocking(move || Authority::certificate_at(&directory, &address, &file))
+        libprocess::run_blocking(move || Authority::certificate_at(&directory, &address, &file))
     };
     let all = futures::stream::iter(daemons).enumerate().map(read);
     Ok(all.buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter().flatten().flatten().collect())

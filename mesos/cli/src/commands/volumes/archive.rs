@@ -194,7 +194,7 @@ pub(super) async fn import(args: &Import) -> anyhow::Result<()> {
 async fn feed(mut input: Box<dyn Read + Send>, body: &Writer) -> io::Result<()> {
     let (sender, mut chunks) = mpsc::channel(1);
     // The runtime would wait for one of its own threads, which may be reading an input that never ends.
-    std::thread::spawn(move || {
+    std::thread::Builder::new().spawn(move || {
         let mut buffer = vec![0; CHUNK_BYTES];
         loop {
             let chunk = input.read(&mut buffer).map(|count| buffer[..count].to_vec());
@@ -202,7 +202,7 @@ async fn feed(mut input: Box<dyn Read + Send>, body: &Writer) -> io::Result<()> 
                 return;
             }
         }
-    });
+    })?;
     while let Some(chunk) = chunks.recv().await {
         if !body.write(chunk?) {
             return Ok(());

@@ -33,6 +33,7 @@ struct Authenticatee {
 }
 
 impl Process for Authenticatee {
+    const IS_ESSENTIAL: bool = false;
     const ID_PREFIX: &'static str = "crammd5-authenticatee";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {

@@ -67,6 +67,7 @@ struct Session {
 }
 
 impl Process for Session {
+    const IS_ESSENTIAL: bool = false;
     const ID_PREFIX: &'static str = "crammd5-authenticator";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {

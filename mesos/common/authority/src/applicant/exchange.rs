@@ -81,7 +81,7 @@ impl Connection {
         let exchange = async {
             // A master's certificate may lack the name that leads to it, and its role counts only for an address.
             let mut failure = "its name has no address".to_owned();
-            for target in tokio::net::lookup_host(address).await.map_err(|error| error.to_string())? {
+            for target in libprocess::resolve(address).await.map_err(|error| error.to_string())? {
                 let url = format!("{}://{target}{JOIN_PATH}", self.scheme);
                 match self.client.request(method.clone(), &url, HeaderMap::new(), body.clone()).await {
                     Ok(response) => {

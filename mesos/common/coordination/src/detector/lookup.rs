@@ -84,8 +84,7 @@ impl Lookup {
 
     /// Returns the addresses of the configured name, which are not empty.
     pub(super) async fn resolve(&self) -> Result<Vec<SocketAddr>, LookupError> {
-        let found = tokio::net::lookup_host(&self.master).await.map_err(LookupError::Resolve)?;
-        let mut addresses: Vec<_> = found.collect();
+        let mut addresses = libprocess::resolve(&self.master).await.map_err(LookupError::Resolve)?;
         // Prefer IPv4: masters that predate IPv6 support are reachable only that way.
         addresses.sort_by_key(SocketAddr::is_ipv6);
         if addresses.is_empty() { Err(LookupError::NoAddress) } else { Ok(addresses) }

@@ -1,5 +1,6 @@
 //! Linux.
 
+mod limits;
 mod peer;
 mod process_list;
 
@@ -16,6 +17,7 @@ use nix::sys::stat::{UtimensatFlags, utimensat};
 use nix::sys::time::TimeSpec;
 use nix::unistd::{User, geteuid};
 
+pub use limits::{attainable_open_files, inherited_open_files, is_at_pid_limit_of, raise_open_files};
 pub use peer::{
     LocalPeer, is_in_container, keep_recognizing_root, mark_container, owner_credential_directories,
     owns_every_daemon,
@@ -150,10 +152,16 @@ fn parse_meminfo(text: &str) -> Option<Space> {
 }
 
 /// Returns the size of the file system that contains a directory.
-pub fn disk(directory: &Path) -> io::Result<Space> {
+pub fn disk(directory: &Path) -> io::Result<crate::Disk> {
     let stat = nix::sys::statvfs::statvfs(directory)?;
     let bytes = |blocks: u64| blocks.saturating_mul(stat.fragment_size());
-    Ok(Space { total: bytes(stat.blocks()), free: bytes(stat.blocks_free()) })
+    Ok(crate::Disk {
+        total: bytes(stat.blocks()),
+        free: bytes(stat.blocks_free()),
+        available: bytes(stat.blocks_available()),
+        inodes: stat.files(),
+        inodes_free: stat.files_free(),
+    })
 }
 
 /// Returns this process's limit on open files, if it has one.

@@ -114,8 +114,21 @@ pub fn memory() -> Option<Space> {
     host::memory().ok().map(|(total, free)| Space { total, free })
 }
 
-pub fn disk(directory: &Path) -> io::Result<Space> {
-    host::disk(directory).map(|(total, free)| Space { total, free })
+pub fn disk(directory: &Path) -> io::Result<crate::Disk> {
+    let (total, free) = host::disk(directory)?;
+    Ok(crate::Disk { total, free, available: free, inodes: 0, inodes_free: 0 })
+}
+
+pub fn attainable_open_files() -> Option<u64> {
+    None
+}
+
+pub fn raise_open_files() -> io::Result<()> {
+    Ok(())
+}
+
+pub fn is_at_pid_limit_of(_container: &str) -> bool {
+    false
 }
 
 pub fn open_files_max() -> Option<u64> {

@@ -70,7 +70,7 @@ impl ContainerCheckRunner {
             if timeout.is_some_and(|timeout| started.elapsed() >= timeout) {
                 // The engine has no call to kill an exec either.
                 if let Some(process) = ContainerProcess::find(&exec["Pid"], &inspected["Id"]) {
-                    process.kill().await;
+                    process.kill();
                 }
                 return Ok(Outcome::TimedOut);
             }
@@ -91,7 +91,10 @@ impl ContainerCheckRunner {
             Ok(outcome)
         };
         let (sender, receiver) = oneshot::channel();
-        std::thread::Builder::new().spawn(move || drop(sender.send(work())))?;
+        if std::thread::Builder::new().spawn(move || drop(sender.send(work()))).is_err() {
+            // The host is short of processes, which says nothing about the task.
+            return Ok(Outcome::Interrupted);
+        }
         receiver.await?
     }
 }

@@ -128,7 +128,7 @@ impl Container {
     /// process may lack the privileges.
     async fn kill(&self) {
         if let Some(process) = self.process {
-            process.kill().await;
+            process.kill();
         }
         while let Err(error) = self.engine.signal(&self.name, Signal::SIGKILL.as_str()).await
             && !matches!(error.cause, Cause::Rejected { code: 404 | 409, .. })

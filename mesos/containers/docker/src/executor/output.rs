@@ -1,8 +1,8 @@
 //! Copies a container's output to this process's stdout and stderr, which are redirected to the sandbox.
 
-use std::io;
+use std::io::{self, Write, stderr, stdout};
 
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader, stderr, stdout};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
 use tokio::task::JoinHandle;
 
 use crate::engine::Attached;
@@ -39,7 +39,9 @@ async fn copy_bytes(attached: &mut BufReader<Attached>, stream: u8, mut left: us
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
         // Drop output that cannot be written, because no longer reading would block the container.
-        let _ = if stream == STDERR { write(stderr(), piece).await } else { write(stdout(), piece).await };
+        let bytes = piece.to_vec();
+        let work = move || if stream == STDERR { write(stderr(), &bytes) } else { write(stdout(), &bytes) };
+        let _ = libprocess::run_blocking(work).await;
         let length = piece.len();
         attached.consume(length);
         left -= length;
@@ -47,7 +49,7 @@ async fn copy_bytes(attached: &mut BufReader<Attached>, stream: u8, mut left: us
     Ok(())
 }
 
-async fn write(mut to: impl AsyncWrite + Unpin, bytes: &[u8]) -> io::Result<()> {
-    to.write_all(bytes).await?;
-    to.flush().await
+fn write(mut to: impl Write, bytes: &[u8]) -> io::Result<()> {
+    to.write_all(bytes)?;
+    to.flush()
 }

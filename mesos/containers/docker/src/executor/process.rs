@@ -32,17 +32,14 @@ impl ContainerProcess {
     }
 
     /// Kills the process and its descendants, as far as this process's privileges allow.
-    pub(super) async fn kill(self) {
-        let work = move || {
-            if !self.has_exited() {
-                let pid = Pid::from_raw(self.pid as i32);
-                // Stop it first, so that it cannot continue when its children die.
-                let _ = kill(pid, Signal::SIGSTOP);
-                let _ = proc::signal_process_tree(self.pid, &[], Signal::SIGKILL);
-                let _ = kill(pid, Signal::SIGKILL);
-            }
-        };
-        let _ = tokio::task::spawn_blocking(work).await;
+    pub(super) fn kill(self) {
+        if !self.has_exited() {
+            let pid = Pid::from_raw(self.pid as i32);
+            // Stop it first, so that it cannot continue when its children die.
+            let _ = kill(pid, Signal::SIGSTOP);
+            let _ = proc::signal_process_tree(self.pid, &[], Signal::SIGKILL);
+            let _ = kill(pid, Signal::SIGKILL);
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
-use std::sync::mpsc;
+use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -19,13 +19,17 @@ pub(super) struct Forwarder {
     chunks: mpsc::SyncSender<Vec<u8>>,
     /// Disconnects when everything has been sent.
     sending: mpsc::Receiver<()>,
+    /// The sending loop, until a thread could be started for it.
+    unstarted: Arc<Mutex<Option<Sending>>>,
 }
+
+type Sending = Box<dyn FnOnce() + Send>;
 
 impl Forwarder {
     pub(super) fn to(socket: PathBuf) -> Self {
         let (chunks, queued) = mpsc::sync_channel::<Vec<u8>>(QUEUED_CHUNKS_MAX);
         let (running, sending) = mpsc::sync_channel(0);
-        thread::spawn(move || {
+        let send_queued: Sending = Box::new(move || {
             let (mut stream, mut tried) = (None::<UnixStream>, None::<Instant>);
             for chunk in queued {
                 if stream.is_none() && tried.is_none_or(|tried| tried.elapsed() >= RETRY_INTERVAL) {
@@ -38,15 +42,33 @@ impl Forwarder {
             }
             drop(running);
         });
-        Self { chunks, sending }
+        let forwarder = Self { chunks, sending, unstarted: Arc::new(Mutex::new(Some(send_queued))) };
+        forwarder.start();
+        forwarder
+    }
+
+    /// Starts the sending thread unless it runs. If that fails, the next chunk tries again.
+    fn start(&self) {
+        if self.unstarted.lock().unwrap_or_else(PoisonError::into_inner).is_none() {
+            return;
+        }
+        let unstarted = Arc::clone(&self.unstarted);
+        let _ = thread::Builder::new().spawn(move || {
+            let send_queued = unstarted.lock().unwrap_or_else(PoisonError::into_inner).take();
+            if let Some(send_queued) = send_queued {
+                send_queued();
+            }
+        });
     }
 
     pub(super) fn send(&self, bytes: &[u8]) {
+        self.start();
         let _ = self.chunks.try_send(bytes.to_vec());
     }
 
     /// Waits up to `timeout` for the queued output to be sent.
     pub(super) fn finish(self, timeout: Duration) {
+        self.start();
         drop(self.chunks);
         let _ = self.sending.recv_timeout(timeout);
     }

@@ -4,16 +4,18 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess::{Context, Future};
+use libprocess::{Context, Future, Node};
 use mesos_api::v1;
 use mesos_containerizer_api::Id;
 use mesos_linux::cgroups::Cgroup;
+use mesos_os::shortage;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use stout::proc;
 use tokio::time::{Instant, timeout};
 use tracing::{info, warn};
 
+use super::signal::urgently;
 use super::{Container, ContainerizerProcess, HelperState, Stage, State, Terminated};
 use crate::ancestry::Scanner;
 use crate::isolation::Isolation;
@@ -33,6 +35,12 @@ const LIMITED_MAX: usize = 100;
 
 /// How long to wait for the helper to exit after it has been killed.
 const HELPER_EXIT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The wait before a step is repeated that has failed for lack of processes or file descriptors.
+const SHORTAGE_RETRY_WAIT: Duration = Duration::from_secs(1);
+
+/// How long a termination waits for the removal of the root filesystem, whose disk may be stalled.
+const ROOTFS_REMOVAL_WAIT: Duration = Duration::from_secs(10);
 
 impl ContainerizerProcess {
     pub(crate) fn destroy(
@@ -119,18 +127,20 @@ impl ContainerizerProcess {
                     scanner: Arc::clone(&self.scanner),
                     destroy_timeout: self.options.destroy_timeout,
                     cause,
+                    termination: None,
                     keep: (!id.is_root() || container.record.standalone) && launch.is_none(),
                     problem: launch.as_ref().map(|(_, error)| error.to_string()),
                 };
                 let id = id.clone();
-                let (done, provisioner) =
-                    (cx.node().run_blocking(move || finish.run()), self.options.provisioner.clone());
+                let (done, provisioner) = (finish.run(cx.node().clone()), self.options.provisioner.clone());
                 let end = async move {
-                    let mut finished = done.await.ok()?;
-                    if let Some(provisioner) = provisioner
-                        && let Err(error) = provisioner.destroy(&id.to_wire()).await
-                    {
-                        finished.add_problem(error.to_string());
+                    let mut finished = done.await?;
+                    if let Some(provisioner) = provisioner {
+                        match timeout(ROOTFS_REMOVAL_WAIT, provisioner.destroy(&id.to_wire())).await {
+                            Ok(Ok(_)) => {}
+                            Ok(Err(error)) => finished.add_problem(error.to_string()),
+                            Err(_) => warn!(container = %id, "the root filesystem is still being removed"),
+                        }
                     }
                     Some((id, finished))
                 };
@@ -290,8 +300,12 @@ impl ContainerProcesses {
     /// Returns `false` if it still does not exit.
     async fn end(self: Arc<Self>, destroy_timeout: Duration) -> bool {
         let helper = self.helper;
-        let deadline = Instant::now() + destroy_timeout;
+        let mut deadline = Instant::now() + destroy_timeout;
         while Instant::now() < deadline {
+            if shortage::lacks_descriptors() {
+                // The processes cannot be found, so their time has not begun.
+                deadline = Instant::now() + destroy_timeout;
+            }
             Arc::clone(&self).signal().await;
             if timeout(KILL_INTERVAL, watch::exited(helper)).await.is_ok() {
                 return true;
@@ -306,7 +320,7 @@ impl ContainerProcesses {
     }
 
     async fn signal(self: Arc<Self>) {
-        let signalled = tokio::task::spawn_blocking(move || {
+        let signalled = urgently(move || {
             if !self.helper.is_alive() {
                 return Ok(());
             }
@@ -319,7 +333,7 @@ impl ContainerProcesses {
             let signalled = self.scanner.signal_descendants(self.helper.pid, Signal::SIGKILL);
             signalled.map(drop).map_err(|error| error.to_string())
         });
-        if let Ok(Err(error)) = signalled.await {
+        if let Some(Err(error)) = signalled.await {
             warn!(%error, "failed to signal the container's processes");
         }
     }
@@ -333,6 +347,8 @@ struct Cleanup {
     /// The timeout for destroying its cgroups.
     destroy_timeout: Duration,
     cause: Option<Termination>,
+    /// The termination, once an attempt has determined it. Some of its evidence is gone after that.
+    termination: Option<Termination>,
     /// Whether the termination must outlive the container.
     keep: bool,
     /// The launch error, if any.
@@ -354,10 +370,30 @@ impl CleanupResult {
 }
 
 impl Cleanup {
-    fn run(self) -> CleanupResult {
+    /// Repeats the cleanup for as long as it fails in a shortage. Returns `None` if the node shuts down.
+    async fn run(mut self, node: Node) -> Option<CleanupResult> {
+        loop {
+            let (finished, cleanup) = node.run_blocking(move || (self.attempt(), self)).await.ok()?;
+            if finished.is_some() {
+                return finished;
+            }
+            self = cleanup;
+            tokio::time::sleep(SHORTAGE_RETRY_WAIT).await;
+        }
+    }
+
+    /// Returns `None` if the cleanup has to wait for processes or file descriptors.
+    fn attempt(&mut self) -> Option<CleanupResult> {
+        if shortage::lacks_descriptors() {
+            return None;
+        }
         let mut problems = Vec::new();
-        let termination = self.termination(&mut problems);
+        let termination = self.termination.take().unwrap_or_else(|| self.read_termination(&mut problems));
         problems.extend(self.isolation.cleanup(&self.subject, self.destroy_timeout));
+        if !problems.is_empty() && shortage::is_exhausted() {
+            self.termination = Some(termination);
+            return None;
+        }
         if self.subject.record.standalone {
             sandbox::touch(&self.subject.record.directory);
         }
@@ -371,10 +407,10 @@ impl Cleanup {
             self.subject.directory.remove()
         };
         problems.extend(done.err().map(|error| error.to_string()));
-        CleanupResult { termination, problem: (!problems.is_empty()).then(|| problems.join("; ")) }
+        Some(CleanupResult { termination, problem: (!problems.is_empty()).then(|| problems.join("; ")) })
     }
 
-    fn termination(&self, problems: &mut Vec<String>) -> Termination {
+    fn read_termination(&self, problems: &mut Vec<String>) -> Termination {
         // If the status is unreadable, assume that the command may have run.
         let progress = self.subject.directory.progress().unwrap_or_else(|error| {
             problems.push(error.to_string());

@@ -84,14 +84,14 @@ impl Runtime for ChildRuntime {
             data: None,
             checks: requests.checks(task, runner),
             ended: ended.map(Ok).boxed(),
-            signal: Box::new(move |signal| send(child.clone(), signal).boxed()),
+            signal: Box::new(move |signal| std::future::ready(send(&child, signal)).boxed()),
         });
         std::future::ready(started).boxed()
     }
 }
 
-async fn send(child: Child, signal: Signal) -> Result<(), String> {
-    let sent =
-        tokio::task::spawn_blocking(move || child.adopt_orphans().and_then(|()| child.signal(signal))).await;
-    sent.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
+/// Signals on the executor's own thread. It shares the task's limit of processes, so it may not get another.
+fn send(child: &Child, signal: Signal) -> Result<(), String> {
+    let adopted = child.adopt_orphans();
+    child.signal(signal).and(adopted).map_err(|error| error.to_string())
 }

@@ -333,11 +333,21 @@ impl<E: Executor> Session<E> {
     }
 }
 
-/// Exits the process after `grace`. Uses a separate thread, because a hung executor blocks the event loop.
+/// Exits the process after `grace`. Uses a separate thread, because a hung executor blocks the event loop,
+/// and a timer if no thread can be started.
 fn exit_after(grace: Duration) {
-    std::thread::spawn(move || {
-        std::thread::sleep(grace);
+    let exit = move || {
         log_line(&format!("The executor did not shut down within {grace:?}"));
         std::process::exit(1);
+    };
+    let thread = std::thread::Builder::new().spawn(move || {
+        std::thread::sleep(grace);
+        exit();
     });
+    if thread.is_err() {
+        tokio::spawn(async move {
+            tokio::time::sleep(grace).await;
+            exit();
+        });
+    }
 }

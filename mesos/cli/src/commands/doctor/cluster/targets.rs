@@ -91,7 +91,7 @@ fn advertised(leader: Option<&LeaderView>, members: &Members) -> Vec<(Role, Stri
 async fn resolve(address: &Address, args: &Doctor) -> Vec<IpAddr> {
     let url = address.url("");
     let (_, authority) = url.split_once("://").unwrap_or_default();
-    let resolved = within(args.timeout, async { Ok(tokio::net::lookup_host(authority).await?) }).await;
+    let resolved = within(args.timeout, async { Ok(libprocess::resolve(authority).await?) }).await;
     resolved.into_iter().flatten().map(|socket| socket.ip()).collect()
 }
 

@@ -247,7 +247,7 @@ async fn own_master(remote: &Remote, master: &Leader) -> Result<Daemon> {
         candidates.extend(replicas_in(url.child(MASTER_REPLICAS), remote.timeout).await?);
     }
     for address in master.named() {
-        let resolved = tokio::net::lookup_host(address.authority()).await;
+        let resolved = libprocess::resolve(address.authority()).await;
         candidates.extend(resolved.with_context(|| format!("cannot resolve {address} (--master)"))?);
     }
     let mut failure = None;

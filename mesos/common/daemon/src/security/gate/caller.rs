@@ -114,7 +114,7 @@ impl Gate {
         }
         connection.note(|| {
             let trust = self.trust_in(peer.ip());
-            let identified = tokio::task::spawn_blocking(move || match local {
+            let identified = libprocess::run_blocking(move || match local {
                 Some(local) => Caller::identify(local, peer, trust, role),
                 None => process.map(Caller::of_process).unwrap_or_default(),
             });

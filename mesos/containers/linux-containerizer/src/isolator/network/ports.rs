@@ -126,7 +126,7 @@ impl Isolator for Ports {
                     ports.retain(|port| !contains_port(&now, *port));
                     ports
                 };
-                let taken = tokio::task::spawn_blocking(scan).await.ok()?;
+                let taken = libprocess::run_blocking(scan).await.ok()?;
                 if !taken.is_empty() {
                     return Some(limitation(&id, &taken));
                 }

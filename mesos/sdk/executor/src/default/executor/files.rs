@@ -10,7 +10,6 @@ use mesos_task_options::messages::{Edit, Report, Service};
 use mesos_task_options::template::Inputs;
 use mesos_task_options::{File, OnChange, SECRET_PREFIX};
 use tokio::sync::mpsc;
-use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout};
 
 use super::DefaultExecutor;
@@ -101,7 +100,7 @@ async fn keep_current(
             let outcome = renderer.refresh();
             (renderer, outcome)
         };
-        let Ok((returned, outcome)) = spawn_blocking(refresh).await else { return };
+        let Ok((returned, outcome)) = libprocess::run_blocking(refresh).await else { return };
         renderer = returned;
         let wait = match &outcome {
             Outcome { is_complete: false, .. } => REQUEST_INTERVAL,
