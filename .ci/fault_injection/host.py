@@ -10,11 +10,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
 
-from .layout import PACKAGE, Layout, empty, mount_tmpfs
+from .layout import PACKAGE, Layout, empty, mount_ext4, mount_tmpfs
 from .waiting import ScenarioFailed
 
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/var/lib", "RUST_BACKTRACE": "1"}
 DISK_SIZE = "128m"
+EXT4_MEGABYTES = 512
+EXT4_INODES = 16384
 
 
 def process_ids() -> list[int]:
@@ -61,8 +63,11 @@ class Host:
         self._cgroups = "share-cgroups" if has_cgroups else "hide-cgroups"
         self._boot: Boot | None = None
 
-    def create(self) -> None:
-        mount_tmpfs(self.disk, DISK_SIZE)
+    def create(self, has_ext4: bool = False) -> None:
+        if has_ext4:
+            mount_ext4(self.disk, EXT4_MEGABYTES, EXT4_INODES)
+        else:
+            mount_tmpfs(self.disk, DISK_SIZE)
         (self.disk.parent / "etc").mkdir()
         (self.disk.parent / "etc-work").mkdir()
 

@@ -18,6 +18,17 @@ def mount_tmpfs(path: Path, size: str) -> None:
     subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size},mode=755", "tmpfs", path], check=True)
 
 
+def mount_ext4(path: Path, megabytes: int, inodes: int) -> None:
+    """Mounts a new file system that is kept in memory. Its loop device ends with the mount."""
+    backing = path.with_name(f"{path.name}-image")
+    mount_tmpfs(backing, f"{megabytes + 1}m")
+    image = backing / "ext4"
+    make = ["mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-N", str(inodes), str(image), f"{megabytes}M"]
+    subprocess.run(make, check=True, stdout=subprocess.DEVNULL)
+    path.mkdir()
+    subprocess.run(["mount", "-o", "loop", image, path], check=True)
+
+
 def make_mounts_private() -> None:
     """Moves this process to a new mount namespace, so that its mounts and named namespaces end with it."""
     libc = ctypes.CDLL(None, use_errno=True)

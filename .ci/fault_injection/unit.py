@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from enum import Enum, auto
+from pathlib import Path
 
 from .host import Host, child_of
 from .layout import Layout
@@ -96,6 +97,15 @@ class Unit:
                     with suppress(ProcessLookupError):
                         os.kill(daemon, number)
                     return
+
+    def mesos_pid(self) -> int | None:
+        """Returns the daemon's process, once its start script has become Mesos."""
+        process = self._process
+        pid = None if process is None else child_of(process.pid)
+        with suppress(OSError):
+            if pid is not None and Path(f"/proc/{pid}/comm").read_text() == "mesos\n":
+                return pid
+        return None
 
     def kill(self) -> None:
         """Kills the daemon, and returns when it has been started again."""

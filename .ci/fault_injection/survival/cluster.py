@@ -34,6 +34,8 @@ class Cluster:
         self.is_closed = not is_secure and not is_last_release
         # The flags with which the daemons of a new cluster join it, and admit the workstation.
         self._access: dict[Unit, dict[str, str]] = {}
+        # Whether the agent's disk has rejected writes, so that logs may have marked gaps.
+        self.may_have_lost_output = False
         self._agent_changes: dict[str, str] = {}
         self.network = Network()
         self.workstation = self._host("workstation")
@@ -66,7 +68,7 @@ class Cluster:
         self._install_programs(mesos, python)
         self.network.create(host.name for host in self.hosts)
         for host in self.hosts:
-            host.create()
+            host.create(has_ext4=any(unit.host is host for unit in self.daemons))
             host.power_on()
             settings.configure_host(host, self.network.addresses)
         self.zookeeper.host.write("/etc/zoo.cfg", settings.ZOO_CFG.partition("server.")[0])

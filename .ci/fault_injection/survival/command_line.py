@@ -21,12 +21,13 @@ the end it must stop on its signal and leave nothing behind. Needs root, the pac
 .ci/debian-packages, and MESOS_TEST_PYTHON (see .ci/python-clients).
 """
 EVENTS = {events.name_of(event): event for event in events.ALL}
+GROUPS = {"restarts": events.RESTARTS, "shortages": events.SHORTAGES}
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", REPOSITORY / "target"))
 
 
 def event_list(text: str) -> list[Event]:
-    if text == "restarts":
-        return events.RESTARTS
+    if text in GROUPS:
+        return GROUPS[text]
     for name in text.split(","):
         if name not in EVENTS:
             raise argparse.ArgumentTypeError(f"unknown event '{name}'; see --help")
@@ -39,8 +40,8 @@ def make_parser() -> argparse.ArgumentParser:
         "--only",
         type=event_list,
         metavar="EVENT,...",
-        help=f"'restarts', or some of: {', '.join(EVENTS)}. Without it, all events run, and a second cluster"
-        " starts on the last release",
+        help=f"'restarts', 'shortages', or some of: {', '.join(EVENTS)}. Without it, all events run, and a"
+        " second cluster starts on the last release",
     )
     parser.add_argument("--profile", choices=["default", "secure"], help="only this profile (default: both)")
     parser.add_argument(
@@ -93,7 +94,7 @@ def main() -> int:
     parser = make_parser()
     options = parser.parse_args()
     missing = missing_requirements() + [
-        name for name in ("docker", "dockerd", "pgrep") if shutil.which(name) is None
+        name for name in ("docker", "dockerd", "mkfs.ext4", "pgrep") if shutil.which(name) is None
     ]
     missing += [] if "MESOS_TEST_PYTHON" in os.environ else ["MESOS_TEST_PYTHON"]
     missing += [str(path) for path in (options.mesos, options.old) if path is not None and not path.is_file()]

@@ -12,8 +12,9 @@ from .. import manual
 from ..manual import Machines, Procedure
 from ..unit import Unit
 from ..waiting import ScenarioFailed, wait_until
-from . import agent
+from . import agent, shortages
 from .cluster import PORTS, Cluster
+from .exhaustion import endured
 
 # Longer than a ZooKeeper session, and shorter than the master's 75 seconds for an agent.
 PARTITION_SECONDS = 20
@@ -170,6 +171,36 @@ def restore(cluster: Cluster, _: Programs) -> None:
     wait_until("the job server has stopped waiting for agents", 150, has_stopped_waiting)
 
 
+def full_disk(cluster: Cluster, programs: Programs) -> None:
+    cluster.may_have_lost_output = True
+    with endured(cluster, shortages.blocks, "disk full", has_reserve=True):
+        restart_masters(cluster, programs)
+        restart_job_servers(cluster, programs)
+        restart_agent(cluster, programs)
+        cluster.settle()
+
+
+def no_inodes(cluster: Cluster, _: Programs) -> None:
+    with endured(cluster, shortages.inodes, "disk full", has_reserve=True):
+        pass
+
+
+def read_only_disk(cluster: Cluster, _: Programs) -> None:
+    cluster.may_have_lost_output = True
+    with endured(cluster, shortages.writes, "disk failed", has_reserve=False):
+        pass
+
+
+def no_processes(cluster: Cluster, _: Programs) -> None:
+    with endured(cluster, shortages.processes, "no processes", has_reserve=False):
+        pass
+
+
+def no_descriptors(cluster: Cluster, _: Programs) -> None:
+    with endured(cluster, shortages.descriptors, "no descriptors", has_reserve=False):
+        pass
+
+
 def diagnose(cluster: Cluster, options: str = "") -> set[str]:
     """Returns the codes of the findings of `mesos doctor` about a change of release."""
     report = json.loads(cluster.attempt(f"mesos doctor --json {options}").stdout)
@@ -249,9 +280,10 @@ OTHERS: list[Event] = [
     renew_certificates,
     restore,
 ]
+SHORTAGES: list[Event] = [full_disk, no_inodes, read_only_disk, no_processes, no_descriptors]
 SECURE_ONLY: list[Event] = [renew_certificates]
 DEFAULT_ONLY: list[Event] = [close]
-ALL = [*RESTARTS, *OTHERS, roll_back, upgrade, close]
+ALL = [*RESTARTS, *OTHERS, *SHORTAGES, roll_back, upgrade, close]
 FROM_LAST_RELEASE: list[Event] = [upgrade, kill_agent, close, kill_agent, roll_back, upgrade]
 
 

@@ -1,5 +1,6 @@
 """Checks that a task keeps its promises."""
 
+import re
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -17,6 +18,8 @@ from .kinds import Kind, Launcher
 START_SECONDS = 240
 EVENT_SECONDS = 90
 MEMORY_LIMIT_MAX = 512 << 20
+# The marker of lost output, with the line before it, which may be torn.
+GAP = re.compile(r"^(?:.*\n)?\[mesos: \d+ bytes of output were lost: .*\]$", re.MULTILINE)
 
 
 class Broken(Exception):
@@ -138,6 +141,7 @@ class Subject:
         text = self._run(
             f"curl --fail -sS --max-time 3 http://{self._cluster.agent.name}:{self.kind.port}/state"
         )
+        require(text.count("\n") >= 2, f"the task's state is '{text}'")
         count, checks, fact = (line.partition("=")[2] for line in text.split("\n", 2))
         return Reading(int(count), int(checks), fact.strip())
 
@@ -198,12 +202,16 @@ class Subject:
         }
         command = commands.get(self.kind.launcher, f"mesos job logs {self._target()} --lines 100000")
         prefix = f"{self.kind.name} line "
-        lines = [line for line in self._run(command).splitlines() if line.startswith(prefix)]
-        require(
-            lines == [f"{prefix}{number + 1}" for number in range(len(lines))],
-            "lines are missing or repeated",
-        )
-        require(len(lines) > self._since_event().count, "new lines do not arrive")
+        output = self._run(command)
+        last = 0
+        for index, part in enumerate(GAP.split(output) if self._cluster.may_have_lost_output else [output]):
+            numbers = [line.removeprefix(prefix) for line in part.splitlines() if line.startswith(prefix)]
+            if index > 0 and numbers and numbers[0].isdigit():
+                last = max(last, int(numbers[0]) - 1)
+            expected = [str(last + 1 + offset) for offset in range(len(numbers))]
+            require(numbers == expected, "lines are missing or repeated")
+            last += len(numbers)
+        require(last > self._since_event().count, "new lines do not arrive")
 
     def _check_exec(self) -> None:
         if self.kind.launcher in (Launcher.JOB, Launcher.SIDECAR):

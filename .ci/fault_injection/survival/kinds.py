@@ -13,7 +13,8 @@ SECRET = "open sesame"
 EXTERNAL_VOLUME = "photos"
 LOCAL_VOLUMES = f"mesos/volumes/roles/{ROLE}/*"
 HOST_PATH = "/var/lib/host-data"
-CHECK = "echo checked >>$MESOS_SANDBOX/checks"
+# A task stays healthy on a disk that rejects writes.
+CHECK = "echo checked >>$MESOS_SANDBOX/checks || true"
 RESOLVES = "$(getent hosts 0.plain.jobs.mesos | wc -l)"
 EDITION_2 = f"edition = 2\nimage = '{IMAGE}'\nstop_signal = 'USR1'\nenv.STOP_SIGNAL = 'USR1'\n"
 
