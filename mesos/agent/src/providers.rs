@@ -1,5 +1,7 @@
 //! Connects resource providers to the model, relaying messages in both directions.
 
+mod damage;
+
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -177,6 +179,7 @@ impl AgentProcess {
         if let Some(id) = self.workload.info().id.clone() {
             self.open_registry(cx, &id, true);
         }
+        self.watch_storage_records(cx);
     }
 
     /// Opens the provider registry so that providers can subscribe. This requires an agent ID, because
@@ -213,6 +216,7 @@ impl AgentProcess {
             Report::Removed(ids) => Input::ProvidersRemoved(ids),
         };
         self.step(cx, input);
+        self.inherit_volumes(cx);
     }
 
     /// Starts the local resource providers, once the agent has an ID.

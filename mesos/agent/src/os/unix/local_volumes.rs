@@ -8,11 +8,12 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use libprocess::Node;
-use mesos_csi_plugin::{LocalPlugin, Options, PublishBy};
+use mesos_csi_plugin::{Damage, LocalPlugin, Options, PublishBy};
 use mesos_resource_provider::{DiskProfiles, LocalProviders, storage};
 use serde_json::json;
 
 use crate::flags::message;
+use crate::health::Finding;
 
 /// The name of the provider, its plugin and its profile.
 const NAME: &str = "local";
@@ -56,6 +57,14 @@ impl LocalVolumes {
         Ok(Self { plugin, _sockets: sockets })
     }
 
+    /// Returns the volumes and snapshots whose records cannot be read.
+    pub(crate) fn damaged(&self) -> impl Future<Output = Vec<Finding>> + Send + use<> {
+        let damaged = self.plugin.damaged();
+        let finding =
+            |it: Damage| Finding { subject: it.directory.display().to_string(), message: it.message };
+        async move { damaged.await.into_iter().map(finding).collect() }
+    }
+
     pub(crate) async fn stop(self) {
         self.plugin.stop().await;
     }
@@ -67,6 +76,10 @@ fn prepare(root: &Path, sockets: &Path) -> io::Result<(File, PathBuf)> {
     stout::fs::create_dir_durable(sockets)?;
     // Restrict access to the plugin to the agent's user.
     fs::set_permissions(sockets, fs::Permissions::from_mode(0o700))?;
+    // On a full disk, this frees an inode for the socket.
+    let placeholder = sockets.join("placeholder");
+    stout::fs::reserve::retry(&placeholder, 0, || File::create(&placeholder))?;
+    fs::remove_file(placeholder)?;
     let (directory, socket) = (File::open(sockets)?, sockets.join("csi.sock"));
     if socket.as_os_str().len() <= SOCKET_PATH_MAX {
         return Ok((directory, socket));
