@@ -225,6 +225,9 @@ pub struct Status {
     /// Why the canaries that await promotion would not pass now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub canary_problem: Option<String>,
+    /// Rollouts with IDs up to this one, and the runs that were requested during them, belong to purged jobs.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub purged_rollouts: u64,
     /// The recent runs, oldest first.
     pub runs: Vec<Run>,
     /// One row for each task, and for each instance that waits for one or has ended.

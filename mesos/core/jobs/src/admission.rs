@@ -110,6 +110,12 @@ impl Scheduler {
                 scaled(&target.spec, spec.count)?;
                 (spec, volumes)
             }
+            Change::Run { .. } => {
+                let instances = job.instances_with_new_run();
+                self.check_instances(name, instances)?;
+                self.check_share(job.spec(), instances, false, allowed)?;
+                return Ok(Arc::clone(job.spec()));
+            }
             _ => return Ok(Arc::clone(job.spec())),
         };
         self.check_definition(&spec, volumes, Some(job), allowed)?;
@@ -126,8 +132,9 @@ impl Scheduler {
         allowed: Permission<'_>,
     ) -> Result<(), Error> {
         self.check_volumes(spec, volumes)?;
-        self.check_limits(spec)?;
-        self.check_share(spec, stored.is_none(), allowed)?;
+        let instances = self.instances_with(spec);
+        self.check_limits(&spec.name, instances)?;
+        self.check_share(spec, instances, stored.is_none(), allowed)?;
         let check = |rule: &dyn Fn(&Spec) -> Result<(), Error>, exempt: Option<&Job>| match rule(spec) {
             Err(_) if exempt.is_some_and(|job| rule(job.spec()).is_err()) => Ok(()),
             verdict => verdict,
@@ -282,16 +289,38 @@ impl Scheduler {
         by_instance
     }
 
-    fn check_limits(&self, spec: &Spec) -> Result<(), Error> {
-        let others = || self.state.live_jobs().filter(|job| job.spec().name != spec.name);
-        require(others().count() < JOBS_MAX, &format!("the limit of {JOBS_MAX} jobs is reached"))?;
-        let instances = others().map(Job::count).sum::<u32>() + spec.count;
+    /// Returns how many instances a job would count as with a definition.
+    pub(crate) fn instances_with(&self, spec: &Spec) -> usize {
+        self.state.job(&spec.name).map_or(spec.count as usize, |job| job.instances_with(spec))
+    }
+
+    fn check_limits(&self, name: &str, instances: usize) -> Result<(), Error> {
+        let others = self.agenda.usages.total() - self.agenda.usages.of_job(name);
+        require(others.jobs < JOBS_MAX, &format!("the limit of {JOBS_MAX} jobs is reached"))?;
+        self.check_instances(name, instances)?;
+        require(others.bytes < DEFINITION_BYTES_MAX, "the stored job files exceed 256 MB: purge unused jobs")
+    }
+
+    /// What a job already has is never too much, because an earlier release may have accepted it.
+    fn check_instances(&self, name: &str, instances: usize) -> Result<(), Error> {
+        let own = self.agenda.usages.of_job(name).instances;
+        let total = self.agenda.usages.total().instances - own + instances;
         require(
-            instances <= INSTANCES_MAX,
-            &format!("all jobs together can have at most {INSTANCES_MAX} instances"),
-        )?;
-        let bytes: usize = others().flat_map(|job| job.header.versions()).map(|version| version.bytes).sum();
-        require(bytes < DEFINITION_BYTES_MAX, "the stored job files exceed 256 MB: purge unused jobs")
+            instances <= own || total <= INSTANCES_MAX as usize,
+            &format!(
+                "all jobs together can have at most {INSTANCES_MAX} instances, including those of active runs, and \
+                 this would make {total}"
+            ),
+        )
+    }
+
+    /// Returns whether a schedule may add a run to those that are active.
+    pub(crate) fn has_room_for_scheduled_run(&self, name: &str) -> bool {
+        let Some(job) = self.state.job(name) else { return false };
+        let instances = job.instances_with_new_run();
+        let team = self.inventory.quotas.limited_ancestor(&job.spec().role);
+        self.check_instances(name, instances).is_ok()
+            && team.is_none_or(|team| self.exceeded_share(job.spec(), instances, team, false).is_none())
     }
 }
 

@@ -6,8 +6,10 @@ use mesos_job_api::spec::Kind;
 use mesos_task_options::messages::{EDITED_FILES, OWN_INSTANCES};
 use stout::Time;
 
+use crate::demand::Demand;
 use crate::header::Goal;
 use crate::job::Job;
+use crate::usage::Usages;
 
 type Names = BTreeSet<String>;
 
@@ -18,8 +20,9 @@ pub(crate) struct Agenda {
     /// The jobs that use each role, and those whose tasks use the endpoints of each job.
     by_role: Index,
     by_referenced_job: Index,
-    /// The jobs that wait for offers.
-    pub(crate) demanding: Names,
+    by_lowercase_name: Index,
+    pub(crate) demand: Demand,
+    pub(crate) usages: Usages,
     /// The jobs that wait for the list of agents.
     pub(crate) awaiting_agents: Names,
     /// The system jobs that should run.
@@ -32,6 +35,8 @@ struct Entry {
     due: Time,
     roles: Names,
     referenced_jobs: Names,
+    /// Has one element, unless the job is forgotten.
+    lowercase_name: Names,
 }
 
 #[derive(Debug, Default)]
@@ -64,20 +69,16 @@ impl Agenda {
             OWN_INSTANCES | EDITED_FILES => name.to_owned(),
             other => other.to_owned(),
         };
-        self.replace(
-            name,
-            Entry { due: job.due, roles, referenced_jobs: referenced.into_iter().map(source).collect() },
-        );
+        let referenced_jobs = referenced.into_iter().map(source).collect();
+        let lowercase_name = Names::from([name.to_ascii_lowercase()]);
+        self.replace(name, Entry { due: job.due, roles, referenced_jobs, lowercase_name });
         if job.spec().kind == Kind::System && job.header.goal == Goal::Run {
             self.system_jobs.insert(name.to_owned());
         } else {
             self.system_jobs.remove(name);
         }
-        if job.demand.is_empty() {
-            self.demanding.remove(name);
-        } else {
-            self.demanding.insert(name.to_owned());
-        }
+        self.demand.record(name, job);
+        self.usages.record(name, job);
     }
 
     fn replace(&mut self, name: &str, entry: Entry) {
@@ -86,6 +87,7 @@ impl Agenda {
         self.by_time.insert((entry.due, name.to_owned()));
         self.by_role.update(name, &before.roles, &entry.roles);
         self.by_referenced_job.update(name, &before.referenced_jobs, &entry.referenced_jobs);
+        self.by_lowercase_name.update(name, &before.lowercase_name, &entry.lowercase_name);
         self.entries.insert(name.to_owned(), entry);
     }
 
@@ -93,7 +95,8 @@ impl Agenda {
         self.replace(name, Entry::default());
         self.entries.remove(name);
         self.by_time.remove(&(Time::default(), name.to_owned()));
-        self.demanding.remove(name);
+        self.demand.forget(name);
+        self.usages.forget(name);
         self.awaiting_agents.remove(name);
         self.system_jobs.remove(name);
     }
@@ -116,7 +119,7 @@ impl Agenda {
     /// Wakes the jobs to which a new list of agents can matter.
     pub(crate) fn wake_for_agents(&mut self, due: Time) {
         let mut names = std::mem::take(&mut self.awaiting_agents);
-        names.extend(self.demanding.union(&self.system_jobs).cloned());
+        names.extend(self.demand.attentive().union(&self.system_jobs).cloned());
         for name in names {
             self.wake(&name, due);
         }
@@ -136,6 +139,11 @@ impl Agenda {
 
     pub(crate) fn roles(&self) -> BTreeSet<&String> {
         self.by_role.0.keys().collect()
+    }
+
+    /// Returns the jobs that have this name, in any case.
+    pub(crate) fn named_like(&self, name: &str) -> impl Iterator<Item = &String> {
+        self.by_lowercase_name.0.get(&name.to_ascii_lowercase()).into_iter().flatten()
     }
 
     /// Returns the jobs whose tasks use the endpoints of this one.

@@ -29,13 +29,21 @@ const KEPT_INSTANCES_MAX: u32 = 1000;
 /// The maximum size of a run's parameters together.
 const PARAMETER_BYTES_MAX: usize = 32 << 10;
 
+pub(crate) fn describe_lack_of_room(run: u64) -> String {
+    format!(
+        "run {run} was skipped, because its instances would exceed the server's limit, or its role's share"
+    )
+}
+
 impl Job {
     pub(crate) fn advance_runs(&mut self, step: &mut Step) {
+        let instances_before = self.instances_with(self.spec());
         // Runs that have just ended must not count as an overlap.
         self.advance_each_run(step);
         self.correct_future_times(step.now);
         if let Some(time) = self.due_time(step) {
-            self.add_scheduled_run(time, step.now);
+            step.has_room_for_run |= self.instances_with_new_run() <= instances_before;
+            self.add_scheduled_run(time, step);
             self.advance_each_run(step);
         }
         if let Some(next) = self.next_run() {
@@ -243,7 +251,8 @@ impl Job {
         Some(latest.max(first))
     }
 
-    fn add_scheduled_run(&mut self, time: i64, now: Time) {
+    fn add_scheduled_run(&mut self, time: i64, step: &mut Step) {
+        let now = step.now;
         let spec = Arc::clone(self.spec());
         let Some(schedule) = &spec.schedule else { return };
         // A leader whose clock was wrong has made a time look as if it had not run. Only a run that was too early by
@@ -254,10 +263,16 @@ impl Job {
             return;
         }
         let state = self.initial_state(schedule, now.as_secs() - time);
-        if state == RunState::Queued && schedule.overlap == Overlap::Replace {
-            self.cancel_runs();
+        if state == RunState::Queued && !step.has_room_for_run {
+            let number = self.add_run(time, RunState::Skipped);
+            self.header.edit().runs_without_room.insert(number);
+            step.warn(format!("job '{}': {}", spec.name, describe_lack_of_room(number)));
+        } else {
+            if state == RunState::Queued && schedule.overlap == Overlap::Replace {
+                self.cancel_runs();
+            }
+            self.add_run(time, state);
         }
-        self.add_run(time, state);
         self.header.edit().scheduled_until = now.as_secs();
     }
 

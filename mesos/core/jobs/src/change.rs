@@ -1,5 +1,7 @@
 //! Applies the changes that users request.
 
+mod full_disk;
+
 use std::sync::Arc;
 
 use mesos_job_api::{Change, Rollout, Volumes};
@@ -44,6 +46,7 @@ impl Scheduler {
         now: Time,
     ) -> Result<Rollout, Error> {
         let spec = self.admit(name, &change, allowed)?;
+        self.check_disk(name, &change)?;
         if self.state.identity.framework_id.is_none() && self.state.live_jobs().next().is_none() {
             // The first job makes the server register, and its predecessor may have disconnected by now.
             self.verify_log();
@@ -57,6 +60,7 @@ impl Scheduler {
         let is_unverified = self.may_lack_tasks() && self.state.identity.has_lost_entries();
         let expects_late_tasks = self.expects_late_tasks();
         let next_version = self.state.job(name).map_or(1, |job| job.header.next_version_number());
+        let is_new = self.state.job(name).is_none();
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         let earlier_rollout = job.header.rollout.id;
         let mut run = None;
@@ -91,6 +95,11 @@ impl Scheduler {
                 job.pin_by_operator(instance, &agent, &self.inventory, serial, now)
             }
             Change::Migrate { agents } => job.evict(|agent| agents.iter().any(|id| id == agent), now),
+        }
+        if is_new {
+            let header = job.header.edit();
+            header.purged_rollouts = self.state.identity.purged_rollouts;
+            header.rollout.id += header.purged_rollouts;
         }
         if job.header.rollout.id != earlier_rollout {
             job.header.edit().rollout_author.clone_from(&author);

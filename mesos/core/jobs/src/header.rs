@@ -90,6 +90,12 @@ pub(crate) struct Header {
     /// The run numbers that late tasks of lost entries cannot get back, oldest first.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) numbers_after_loss: Vec<NumbersAfterLoss>,
+    /// The listed runs that were skipped because of the limit of instances, by number.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) runs_without_room: BTreeSet<u64>,
+    /// Rollouts with IDs up to this one belong to jobs that were purged before this one was created.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) purged_rollouts: u64,
 }
 
 /// What only lost entries have recorded about a run. The variants are part of the stored format.
@@ -241,6 +247,7 @@ impl Header {
         self.requested_runs.remove(&number);
         self.inherited_runs.remove(&number);
         self.partly_known_runs.remove(&number);
+        self.runs_without_room.remove(&number);
     }
 
     pub(crate) fn switch_to(&mut self, version: Version) {

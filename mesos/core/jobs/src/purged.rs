@@ -96,6 +96,8 @@ impl Scheduler {
             };
             self.agenda.forget(name);
             self.launch_outages.forget(name);
+            let identity = &mut self.state.identity;
+            identity.purged_rollouts = identity.purged_rollouts.max(job.header.rollout.id);
             job.purge(step.now);
             if job.is_purged_with_volumes() {
                 self.purged.watched_since = Some(step.now);

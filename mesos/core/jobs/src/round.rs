@@ -23,9 +23,10 @@ impl Scheduler {
         step: &mut Step,
     ) -> Vec<String> {
         let mut names = self.agenda.due_by(step.now);
-        if !offers.is_empty() {
-            names.extend(self.agenda.demanding.iter().cloned());
+        for name in &names {
+            self.agenda.demand.renew(name);
         }
+        names.extend(self.agenda.demand.audience(offers));
         let mut names = Vec::from_iter(names);
         names.sort_by_cached_key(|name| Reverse(self.state.jobs.get(name).map(Job::rank)));
         let earliest = step.due;
@@ -59,6 +60,8 @@ impl Scheduler {
     fn plan_job(&mut self, name: &str, step: &mut Step) {
         let hold = self.hold();
         let expects_late_tasks = self.expects_late_tasks();
+        let is_scheduled = self.state.job(name).is_some_and(|job| job.spec().schedule.is_some());
+        step.has_room_for_run = is_scheduled && self.has_room_for_scheduled_run(name);
         let Some(job) = self.state.jobs.get_mut(name) else { return };
         if expects_late_tasks {
             job.skip_runs_of_absent_agents(0, step.now);
@@ -68,6 +71,10 @@ impl Scheduler {
         step.author = job.header.author_of_active_change();
         step.needs_agents = !job.complete_addresses(&self.inventory);
         job.advance(&self.inventory, step);
+        if is_scheduled {
+            // The next schedule that is due must not count on the same room.
+            self.agenda.usages.record(name, job);
+        }
         if !step.is_holding {
             job.record_found_volumes(&self.inventory, step.now);
         }

@@ -171,6 +171,8 @@ pub struct Scheduler {
     /// Each job whose file was applied by a caller who may manage its inherited tasks of this user.
     pub(crate) approved_claims: BTreeSet<(String, String)>,
     pub(crate) agents_with_dead_ports: BTreeSet<String>,
+    /// The server's directory, while its disk is full.
+    pub(crate) full_disk: Option<String>,
     /// Collects the effects of events until the next step.
     pub(crate) step: Step,
     offers: Vec<Offer>,
@@ -244,6 +246,7 @@ impl Scheduler {
             must_publish_all: false,
             approved_claims: BTreeSet::new(),
             agents_with_dead_ports: BTreeSet::new(),
+            full_disk: None,
             step: Step::default(),
             offers: Vec::new(),
             offered_agents: BTreeSet::new(),
@@ -392,6 +395,7 @@ impl Scheduler {
         self.claim_tasks(now);
         self.handle_delayed_updates(now);
         let mut step = Step { now, due: Time::MAX, ..take(&mut self.step) };
+        step.is_disk_full = self.full_disk.is_some();
         step.is_log_verified = self.verification == Verification::Done;
         let was_preliminary = self.preliminary.is_open();
         self.connect(&mut step);
@@ -448,13 +452,7 @@ impl Scheduler {
     }
 
     fn announce_demand(&mut self, step: &mut Step) {
-        let mut demand = BTreeMap::new();
-        let jobs = self.agenda.demanding.iter().filter_map(|name| self.state.jobs.get(name));
-        for (role, since) in jobs.flat_map(|job| &job.demand) {
-            let latest = demand.entry(role).or_insert(*since);
-            *latest = *since.max(latest);
-        }
-        self.subscription.announce(&demand, step);
+        self.subscription.announce(&self.agenda.demand.latest_by_role(), step);
     }
 
     fn connect(&mut self, step: &mut Step) {
@@ -538,10 +536,15 @@ impl Scheduler {
             Change::Apply { .. } | Change::Scale { .. } if has_canaries => true,
             Change::Apply { spec, .. } => {
                 job.is_some_and(|job| job.header.is_purged || !spec.required_features().is_empty())
-                    || self.may_exceed_share(spec)
+                    || self.may_exceed_share(spec, self.instances_with(spec))
             }
-            Change::Scale { count } => job
-                .is_some_and(|job| self.may_exceed_share(&Spec { count: *count, ..Spec::clone(job.spec()) })),
+            Change::Scale { count } => job.is_some_and(|job| {
+                let spec = Spec { count: *count, ..Spec::clone(job.spec()) };
+                self.may_exceed_share(&spec, job.instances_with(&spec))
+            }),
+            Change::Run { .. } => {
+                job.is_some_and(|job| self.may_exceed_share(job.spec(), job.instances_with_new_run()))
+            }
             Change::Rollback { .. } | Change::Pin { .. } => job.is_some(),
             _ => false,
         };

@@ -52,6 +52,10 @@ pub(crate) struct Identity {
     /// Equals `inherited_until` once every inherited task and volume has a job again.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) claimed_until: u64,
+    /// The highest rollout ID of a purged job. A new job continues after it, because a client may still follow an
+    /// earlier job of its name.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) purged_rollouts: u64,
 }
 
 impl Identity {

@@ -12,10 +12,14 @@ pub(crate) struct Step {
     /// The earliest time that a decision is waiting for.
     pub(crate) due: Time,
     pub(crate) is_subscribed: bool,
+    /// Whether the server's own disk is full.
+    pub(crate) is_disk_full: bool,
     /// Whether the log has been compared with the master's inventory since the takeover.
     pub(crate) is_log_verified: bool,
     /// Whether the job that is advancing must stop no task and start none with a volume, because agents are awaited.
     pub(crate) is_holding: bool,
+    /// Whether the limit of instances allows that job a run beside its active ones.
+    pub(crate) has_room_for_run: bool,
     /// The principal whose change of that job is in progress.
     pub(crate) author: Option<String>,
     /// Whether a decision is waiting for a current list of agents.

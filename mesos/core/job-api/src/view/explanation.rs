@@ -83,6 +83,8 @@ pub enum EventKind {
     Failed,
     /// Its agent cannot be reached.
     Unreachable,
+    /// A scheduled run was not started, because of the limit of instances. The event has no task.
+    Skipped,
     /// An event of a newer server.
     #[serde(other)]
     Unknown,

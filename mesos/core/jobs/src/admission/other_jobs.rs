@@ -34,15 +34,17 @@ impl Scheduler {
             return Ok(());
         }
         let is_inherited = self.unclaimed.contains_key(&spec.name);
-        let conflicts =
-            |other: &Spec| other.name.eq_ignore_ascii_case(&spec.name) && !(is_inherited && allowed(other));
-        if self.state.live_jobs().any(|job| conflicts(job.spec())) {
+        let mut similar = self.agenda.named_like(&spec.name).filter_map(|name| self.state.job(name));
+        if similar.any(|job| !(is_inherited && allowed(job.spec()))) {
             return Err(Error::Field(Problem::new("name", "differs only in case from that of another job")));
         }
         Ok(())
     }
 
     pub(super) fn check_fixed_ports(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        if spec.ports.values().all(|port| port.host == 0) {
+            return Ok(());
+        }
         let others = self.state.live_jobs().filter(|job| claims_ports(job));
         for other in others.map(|job| job.spec()).filter(|other| other.name != spec.name) {
             let is_taken = |number: u16| number != 0 && other.ports.values().any(|port| port.host == number);

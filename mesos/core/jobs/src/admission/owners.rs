@@ -7,24 +7,6 @@ use crate::error::Error;
 use crate::job::Job;
 use crate::scheduler::Scheduler;
 
-/// What jobs use of each of the server's limits.
-#[derive(Clone, Copy, Default)]
-struct Usage {
-    jobs: usize,
-    instances: usize,
-    bytes: usize,
-}
-
-impl Usage {
-    fn of<'a>(jobs: impl Iterator<Item = &'a Job>) -> Self {
-        jobs.fold(Self::default(), |sum, job| Self {
-            jobs: sum.jobs + 1,
-            instances: sum.instances + job.count() as usize,
-            bytes: sum.bytes + job.header.versions().map(|version| version.bytes).sum::<usize>(),
-        })
-    }
-}
-
 impl Scheduler {
     /// A name stays with its owner while it has tasks of a lost log, volumes, or jobs whose files use it.
     pub(super) fn check_owner(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
@@ -67,16 +49,17 @@ impl Scheduler {
     pub(super) fn check_share(
         &self,
         spec: &Spec,
+        instances: usize,
         is_new_file: bool,
         allowed: Permission<'_>,
     ) -> Result<(), Error> {
         let is_administrator = || allowed(&Spec { user: Some("root".to_owned()), ..spec.clone() });
-        if self.inventory.awaits_quotas() && self.may_exceed_share(spec) && !is_administrator() {
+        if self.inventory.awaits_quotas() && self.may_exceed_share(spec, instances) && !is_administrator() {
             let text = "a job of this size depends on its role's quota, and the master has not responded yet; try again";
             return Err(Error::Invalid(text.to_owned()));
         }
         let Some(team) = self.inventory.quotas.limited_ancestor(&spec.role) else { return Ok(()) };
-        match self.exceeded_share(spec, team, is_new_file).filter(|_| !is_administrator()) {
+        match self.exceeded_share(spec, instances, team, is_new_file).filter(|_| !is_administrator()) {
             Some((what, most)) => Err(Error::Invalid(format!(
                 "role '{team}' has a quota limit, so it can have at most {most} {what}: half of what the other roles leave"
             ))),
@@ -84,21 +67,25 @@ impl Scheduler {
         }
     }
 
-    /// Returns whether the verdict on a definition depends on the quotas.
-    pub(crate) fn may_exceed_share(&self, spec: &Spec) -> bool {
+    /// Returns whether the verdict on a job with this many instances depends on the quotas.
+    pub(crate) fn may_exceed_share(&self, spec: &Spec, instances: usize) -> bool {
         let team = spec.role.split('/').next().unwrap_or_default();
-        self.exceeded_share(spec, team, true).is_some()
+        self.exceeded_share(spec, instances, team, true).is_some()
     }
 
     /// What a job already has is never too much.
-    fn exceeded_share(&self, spec: &Spec, team: &str, is_new_file: bool) -> Option<(&'static str, usize)> {
-        let is_own = |job: &&Job| {
-            job.spec().role.strip_prefix(team).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-        };
-        let own = Usage::of(self.state.live_jobs().filter(is_own));
-        let others = Usage::of(self.state.live_jobs().filter(|job| !is_own(job)));
-        let before = Usage::of(self.state.job(&spec.name).filter(is_own).into_iter());
-        let instances = own.instances - before.instances + spec.count as usize;
+    pub(super) fn exceeded_share(
+        &self,
+        spec: &Spec,
+        instances: usize,
+        team: &str,
+        is_new_file: bool,
+    ) -> Option<(&'static str, usize)> {
+        let usages = &self.agenda.usages;
+        let own = usages.of_team(team);
+        let others = usages.total() - own;
+        let before = usages.of_job_in(&spec.name, team);
+        let instances = own.instances - before.instances + instances;
         let growing = [
             (before.jobs == 0).then_some(("jobs", own.jobs + 1, JOBS_MAX.saturating_sub(others.jobs))),
             (instances > own.instances).then_some((

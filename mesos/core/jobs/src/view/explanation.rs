@@ -8,6 +8,7 @@ use mesos_job_api::view::{
 use stout::Time;
 
 use crate::admission::Permission;
+use crate::batch::describe_lack_of_room;
 use crate::error::Error;
 use crate::events::{StoredEvent, StoredSandbox};
 use crate::instance::Key;
@@ -47,6 +48,7 @@ impl Scheduler {
                     )
                 }),
             JobState::Deploying => problem()?,
+            JobState::Running if let Some(run) = job.last_run_without_room() => describe_lack_of_room(run),
             JobState::Running if summary.pending > 0 || !summary.kind.is_service() => problem()?,
             _ => return None,
         };
@@ -111,7 +113,20 @@ impl Scheduler {
             message: event.message.to_string(),
             output: event.sandbox.as_ref().and_then(|sandbox| self.locate(&event.task, sandbox)),
         };
-        all.into_iter().take(LISTED_EVENTS_MAX).map(render).collect()
+        let skipped = job.header.runs_without_room.iter().filter_map(|number| job.header.run(*number));
+        let of_runs = skipped.map(|run| InstanceEvent {
+            time: run.time,
+            instance: 0,
+            run: run.number,
+            task_id: String::new(),
+            kind: EventKind::Skipped,
+            message: describe_lack_of_room(run.number),
+            output: None,
+        });
+        let mut events: Vec<_> = all.into_iter().take(LISTED_EVENTS_MAX).map(render).chain(of_runs).collect();
+        events.sort_by_key(|event| Reverse(event.time));
+        events.truncate(LISTED_EVENTS_MAX);
+        events
     }
 
     /// Serves the instances that have no stored events, and tasks that have yet to become healthy.
@@ -140,6 +155,13 @@ impl Scheduler {
             agent_id: sandbox.agent.clone(),
             directory: format!("/framework/{framework}/executor/{task}/latest{nested}"),
         })
+    }
+}
+
+impl Job {
+    /// Returns the number of the latest run, if the limit of instances has kept it from starting.
+    fn last_run_without_room(&self) -> Option<u64> {
+        self.header.runs.last().map(|run| run.number).filter(|it| self.header.runs_without_room.contains(it))
     }
 }
 

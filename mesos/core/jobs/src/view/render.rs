@@ -52,6 +52,7 @@ impl Scheduler {
             waiting: self.agent_wait().filter(|_| self.hold().applies_to(job)),
             framework_id: self.state.identity.framework_id.clone(),
             master: self.master.clone(),
+            purged_rollouts: job.header.purged_rollouts,
             runs: job.header.runs.clone(),
             instances: self.shown_rows(job, now).collect(),
         })

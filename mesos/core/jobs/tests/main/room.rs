@@ -108,3 +108,26 @@ fn update_of_a_system_job_passes_over_full_agents() {
     harness.run(60);
     assert_eq!((harness.commands().as_str(), harness.state()), ("new new new", JobState::Running));
 }
+
+#[test]
+fn new_job_does_not_disturb_those_that_wait_for_room() {
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply_named("filler", "command = 'other'; resources.cpus = 0.3; count = 2").run(5);
+    let waiting = "command = 'waits'; resources.cpus = 0.2";
+    for number in 0..10 {
+        harness.apply_named(&format!("waiting-{number}"), waiting);
+    }
+    harness.run(6);
+    // Its offers complete what the others know.
+    harness.apply_named("last", waiting).run(1);
+    harness.try_change("last", Change::Stop { purge: true }).unwrap();
+    harness.run(1);
+    harness.advanced.clear();
+    harness.apply(waiting).run(6);
+    assert_eq!(Vec::from_iter(&harness.advanced), ["job"]);
+    assert!(harness.reason().contains("not enough cpus on 2 agents"), "{}", harness.reason());
+
+    harness.try_change("filler", Change::Stop { purge: true }).unwrap();
+    harness.run(10);
+    assert_eq!(harness.commands(), "waits waits waits waits");
+}

@@ -1,11 +1,11 @@
 //! Batch and scheduled jobs.
 
 use mesos_job_api::RunState::{self, Canceled, Failed, Missed, Queued, Running, Skipped, Succeeded};
-use mesos_job_api::view::JobState;
-use mesos_job_api::{Change, RolloutState};
+use mesos_job_api::view::{EventKind, JobState};
+use mesos_job_api::{Change, RolloutState, Volumes};
 use mesos_task_options::labels::{self, GRACEFUL_TIMEOUT_LABEL};
 
-use crate::harness::{Condition, Harness};
+use crate::harness::{Condition, Harness, named_spec};
 
 fn states(harness: &Harness) -> Vec<RunState> {
     harness.status().runs.iter().map(|run| run.state).collect()
@@ -145,4 +145,69 @@ fn requested_runs_overlap_and_keep_their_parameters_as_text() {
     harness.run(10);
     assert_eq!(harness.state(), JobState::Idle);
     assert!(harness.status().runs.iter().all(|run| run.state == Succeeded));
+}
+
+/// A manual job counts toward the limit without having instances, which keeps these tests cheap.
+fn leave_room_for(instances: u32) -> Harness {
+    let mut harness = Harness::new(&["a"]);
+    let count = 100_000 - instances;
+    harness
+        .apply_named("large", &format!("kind = 'batch'; manual = true; command = 'work'; count = {count}"));
+    harness
+}
+
+#[test]
+fn instances_of_active_runs_count_toward_the_limit() {
+    let mut harness = leave_room_for(5);
+    harness.apply("kind = 'batch'; manual = true; command = 'work'; count = 2").run(1);
+    request(&mut harness, &[]).unwrap();
+    request(&mut harness, &[]).unwrap();
+    assert!(request(&mut harness, &[]).unwrap_err().ends_with("would make 100001"));
+    harness.run(1);
+    harness.fail_over(0).run(1);
+    let other = "command = 'serve'; count = 2";
+    let planned = harness.scheduler.plan(&named_spec("other", other), Volumes::MustStay, &|_| true);
+    assert_eq!(planned.unwrap_err(), harness.refusal("other", other));
+    harness.run(15);
+    harness.apply_named("other", other);
+    request(&mut harness, &[]).unwrap();
+}
+
+#[test]
+fn scheduled_run_beyond_the_limit_is_skipped_with_an_event() {
+    for (overlap, expected) in [("allow", [Running, Skipped]), ("queue", [Running, Queued])] {
+        let mut harness = leave_room_for(3);
+        let schedule = format!("schedule = {{ cron = '* * * * *', overlap = '{overlap}' }}");
+        harness.apply(&format!("kind = 'scheduled'; command = 'long'; count = 2; {schedule}")).run(130);
+        harness.fail_over(0).run(2);
+        assert_eq!(states(&harness), expected);
+        let explanation = harness.scheduler.explain("job", None, &|_| true, harness.now()).unwrap();
+        let is_explained = explanation.events[0].kind == EventKind::Skipped
+            && explanation.reasons[0].starts_with("run 2 was skipped");
+        assert_eq!(is_explained, overlap == "allow");
+    }
+}
+
+#[test]
+fn log_above_the_limit_opens_and_its_jobs_can_shrink() {
+    let mut harness = leave_room_for(2);
+    harness.apply("command = 'serve'; count = 2").run(5);
+    for entry in &mut harness.log {
+        *entry = String::from_utf8_lossy(entry).replace("99998", "100000").into();
+    }
+    harness.fail_over(0).run(5);
+    assert!(harness.try_change("job", Change::Scale { count: 3 }).is_err());
+    harness.apply("command = 'serve'; count = 2").change(Change::Scale { count: 1 }).run(15);
+    assert_eq!(harness.tasks().len(), 1);
+}
+
+#[test]
+fn rollout_ids_are_not_reused_after_a_purge() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("kind = 'batch'; command = 'finish'").run(5);
+    harness.change(Change::Stop { purge: true }).run(5);
+    harness.fail_over(0).run(1);
+    harness.apply("kind = 'batch'; command = 'finish'").run(5);
+    let status = harness.status();
+    assert_eq!((status.purged_rollouts, status.summary.rollout.id), (2, 3));
 }
