@@ -1,4 +1,4 @@
-//! The release and the features that the agent appends to its registrations.
+//! The release, the features and the conditions that the agent appends to its registrations.
 
 use libprocess::{Context, Upid, WireMessage};
 use mesos_api::ext::v1::{AgentAnnouncement, RegistrationExtension};
@@ -28,6 +28,7 @@ impl AgentProcess {
             release: Some(mesos_daemon::version::RELEASE.to_owned()),
             features: settings.features().into_iter().map(|it| it.name().to_owned()).collect(),
             latest_destroy: self.latest_destroy.uuid.clone(),
+            conditions: self.health.conditions.list(),
         }
     }
 }

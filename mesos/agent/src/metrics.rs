@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use libprocess::metrics::{Counter, Gauge, Metrics as Registry, PullGauge};
 use libprocess::{Node, Pid, Time};
+use mesos_api::ext::v1::agent_condition::Kind;
 use mesos_api::v1::TaskState;
 use mesos_resources::Resources;
 use mesos_workload::{Count, ExecutorState, Phase, Workload};
@@ -142,7 +143,18 @@ fn gauges(registry: &Registry, agent: &Pid<AgentProcess>, started: Time) -> Vec<
     }
     gauges.extend(uptime(registry, agent, started));
     gauges.extend(max_age(registry, agent));
+    gauges.extend(Kind::KNOWN.into_iter().filter_map(|kind| conditions(registry, agent, kind)));
     gauges
+}
+
+fn conditions(registry: &Registry, agent: &Pid<AgentProcess>, kind: Kind) -> Option<PullGauge> {
+    let agent = agent.clone();
+    let count = move || {
+        let count = agent.ask(move |agent, _cx| agent.health.conditions.count(kind));
+        async move { count.await.ok().map(|count| count as f64) }
+    };
+    let path = format!("slave/conditions/{}", kind.as_str_name().to_lowercase());
+    registry.pull_later(path, count).inspect_err(|error| warn!(%error, "failed to register a metric")).ok()
 }
 
 fn uptime(registry: &Registry, agent: &Pid<AgentProcess>, started: Time) -> Option<PullGauge> {

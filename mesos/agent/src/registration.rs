@@ -96,6 +96,7 @@ impl AgentProcess {
     /// Handles a change or loss of the leader.
     pub(crate) fn detected(&mut self, cx: &mut Context<Self>, leader: Option<Leader>) {
         self.leader = leader;
+        self.health.forget_master();
         let Some(leader) = &self.leader else {
             info!("no leading master detected");
             return self.step_registration(cx, Input::LeaderLost);
@@ -220,6 +221,7 @@ impl AgentProcess {
         self.step(cx, mesos_workload::Input::Disconnected);
         self.updates.pause();
         self.connectivity.stop();
+        self.health.forget_master();
         self.latest_destroy.drop_held();
         self.claims.is_supported = false;
         self.admissions.is_supported = false;

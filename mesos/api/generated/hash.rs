@@ -561,6 +561,43 @@ impl ::core::hash::Hash for crate::csi::state::VolumeState {
         self.node_publish_required.hash(state);
     }
 }
+impl Eq for crate::ext::v1::AgentAnnouncement {}
+impl ::core::hash::Hash for crate::ext::v1::AgentAnnouncement {
+    fn hash<H: ::core::hash::Hasher>(&self, state: &mut H) {
+        self.release.hash(state);
+        self.features.hash(state);
+        self.latest_destroy.hash(state);
+        self.conditions.hash(state);
+    }
+}
+impl Eq for crate::ext::v1::AgentConditionsMessage {}
+impl ::core::hash::Hash for crate::ext::v1::AgentConditionsMessage {
+    fn hash<H: ::core::hash::Hasher>(&self, state: &mut H) {
+        self.agent_id.hash(state);
+        self.conditions.hash(state);
+    }
+}
+impl Eq for crate::ext::v1::RegistrationExtension {}
+impl ::core::hash::Hash for crate::ext::v1::RegistrationExtension {
+    fn hash<H: ::core::hash::Hasher>(&self, state: &mut H) {
+        self.announcement.hash(state);
+    }
+}
+impl Eq for crate::ext::v1::agent_directory::Agent {}
+impl ::core::hash::Hash for crate::ext::v1::agent_directory::Agent {
+    fn hash<H: ::core::hash::Hasher>(&self, state: &mut H) {
+        self.agent_id.hash(state);
+        self.state.hash(state);
+        self.hostname.hash(state);
+        self.since.hash(state);
+        self.release.hash(state);
+        self.features.hash(state);
+        self.feature_source.hash(state);
+        self.deactivated.hash(state);
+        self.draining.hash(state);
+        self.conditions.hash(state);
+    }
+}
 impl Eq for crate::ext::v1::AgentCall {}
 impl ::core::hash::Hash for crate::ext::v1::AgentCall {
     fn hash<H: ::core::hash::Hasher>(&self, state: &mut H) {

@@ -1876,6 +1876,36 @@ impl EnumNames for crate::csi::state::volume_state::State {
         })
     }
 }
+impl EnumNames for crate::ext::v1::agent_condition::Kind {
+    fn name_of(number: i32, _dialect: Dialect) -> Option<&'static str> {
+        Some(match number {
+            0 => "UNKNOWN",
+            1 => "DISK_PRESSURE",
+            2 => "DISK_FULL",
+            3 => "DISK_FAILED",
+            4 => "DISK_STALLED",
+            5 => "NO_PROCESSES",
+            6 => "NO_DESCRIPTORS",
+            7 => "OVERSIZE",
+            8 => "DAMAGED_RECORD",
+            _ => return None,
+        })
+    }
+    fn number_of(name: &str, _dialect: Dialect) -> Option<i32> {
+        Some(match name {
+            "UNKNOWN" => 0,
+            "DISK_PRESSURE" => 1,
+            "DISK_FULL" => 2,
+            "DISK_FAILED" => 3,
+            "DISK_STALLED" => 4,
+            "NO_PROCESSES" => 5,
+            "NO_DESCRIPTORS" => 6,
+            "OVERSIZE" => 7,
+            "DAMAGED_RECORD" => 8,
+            _ => return None,
+        })
+    }
+}
 impl EnumNames for crate::ext::v1::agent_directory::agent::State {
     fn name_of(number: i32, _dialect: Dialect) -> Option<&'static str> {
         Some(match number {
@@ -14072,6 +14102,7 @@ impl WriteJson for crate::ext::v1::AgentAnnouncement {
         writer.optional("\"release\":", &self.release);
         writer.list("\"features\":", &self.features);
         writer.optional("\"latest_destroy\":", &self.latest_destroy);
+        writer.list("\"conditions\":", &self.conditions);
         writer.close();
     }
 }
@@ -14081,9 +14112,53 @@ impl ReadJson for crate::ext::v1::AgentAnnouncement {
             "release" => reader.optional(&mut self.release),
             "features" => reader.list(&mut self.features),
             "latest_destroy" => reader.optional(&mut self.latest_destroy),
+            "conditions" => reader.list(&mut self.conditions),
             _ => reader.skip(),
         })?;
         Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::AgentCondition {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.optional_name::<crate::ext::v1::agent_condition::Kind>("\"kind\":", self.kind);
+        writer.optional("\"subject\":", &self.subject);
+        writer.optional("\"message\":", &self.message);
+        writer.optional("\"since\":", &self.since);
+        writer.optional("\"prevents_launches\":", &self.prevents_launches);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::AgentCondition {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "kind" => reader.optional_name::<crate::ext::v1::agent_condition::Kind>(&mut self.kind),
+            "subject" => reader.optional(&mut self.subject),
+            "message" => reader.optional(&mut self.message),
+            "since" => reader.optional(&mut self.since),
+            "prevents_launches" => reader.optional(&mut self.prevents_launches),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::AgentConditionsMessage {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"agent_id\":", &self.agent_id);
+        writer.list("\"conditions\":", &self.conditions);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::AgentConditionsMessage {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
+            "conditions" => reader.list(&mut self.conditions),
+            _ => reader.skip(),
+        })?;
+        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }
     }
 }
 impl WriteJson for crate::ext::v1::RegistrationExtension {
@@ -14097,6 +14172,22 @@ impl ReadJson for crate::ext::v1::RegistrationExtension {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         reader.object(&mut |reader, key| match key {
             "announcement" => reader.optional(&mut self.announcement),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::ConfirmationExtension {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.optional("\"accepts_conditions\":", &self.accepts_conditions);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::ConfirmationExtension {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "accepts_conditions" => reader.optional(&mut self.accepts_conditions),
             _ => reader.skip(),
         })?;
         Ok(())
@@ -14138,6 +14229,7 @@ impl WriteJson for crate::ext::v1::agent_directory::Agent {
         writer.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>("\"feature_source\":", self.feature_source);
         writer.optional("\"deactivated\":", &self.deactivated);
         writer.optional("\"draining\":", &self.draining);
+        writer.list("\"conditions\":", &self.conditions);
         writer.close();
     }
 }
@@ -14154,6 +14246,7 @@ impl ReadJson for crate::ext::v1::agent_directory::Agent {
             "feature_source" => reader.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>(&mut self.feature_source),
             "deactivated" => reader.optional(&mut self.deactivated),
             "draining" => reader.optional(&mut self.draining),
+            "conditions" => reader.list(&mut self.conditions),
             _ => reader.skip(),
         })?;
         if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }

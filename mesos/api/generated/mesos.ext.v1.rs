@@ -54,7 +54,7 @@ pub struct Registry {
     pub deactivated_agents: crate::protobuf::runtime::alloc::vec::Vec<DeactivatedAgent>,
 }
 /// What an agent says about itself whenever it registers or reregisters.
-#[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
+#[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct AgentAnnouncement {
     /// The release of this project, such as "0.1.3".
@@ -70,16 +70,123 @@ pub struct AgentAnnouncement {
     pub latest_destroy: ::core::option::Option<
         crate::protobuf::runtime::alloc::vec::Vec<u8>,
     >,
+    #[prost(message, repeated, tag = "4")]
+    pub conditions: crate::protobuf::runtime::alloc::vec::Vec<AgentCondition>,
+}
+/// Something that is wrong on an agent. An agent without conditions is healthy.
+#[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
+#[prost(prost_path = "crate::protobuf::runtime")]
+pub struct AgentCondition {
+    #[prost(enumeration = "agent_condition::Kind", optional, tag = "1")]
+    pub kind: ::core::option::Option<i32>,
+    /// What is affected, such as a directory or a volume.
+    #[prost(string, optional, tag = "2")]
+    pub subject: ::core::option::Option<crate::protobuf::runtime::alloc::string::String>,
+    /// The cause and the remedy, for people.
+    #[prost(string, optional, tag = "3")]
+    pub message: ::core::option::Option<crate::protobuf::runtime::alloc::string::String>,
+    #[prost(message, optional, tag = "4")]
+    pub since: ::core::option::Option<super::super::v1::TimeInfo>,
+    /// Whether new tasks would fail. The master then does not offer the agent.
+    #[prost(bool, optional, tag = "5")]
+    pub prevents_launches: ::core::option::Option<bool>,
+}
+/// Nested message and enum types in `AgentCondition`.
+pub mod agent_condition {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        crate::protobuf::runtime::Enumeration
+    )]
+    #[prost(prost_path = "crate::protobuf::runtime")]
+    #[repr(i32)]
+    pub enum Kind {
+        Unknown = 0,
+        /// Few blocks or inodes are free, and the agent has nothing left to remove.
+        DiskPressure = 1,
+        /// Writes fail for lack of blocks or inodes.
+        DiskFull = 2,
+        /// Writes fail for another reason, such as a read-only file system.
+        DiskFailed = 3,
+        /// A write does not finish.
+        DiskStalled = 4,
+        /// The agent cannot start processes or threads.
+        NoProcesses = 5,
+        /// The agent cannot open files or sockets.
+        NoDescriptors = 6,
+        /// A task or volume uses more disk space than it declares, and keeps running.
+        Oversize = 7,
+        /// A record cannot be read, so the agent has set aside what it describes.
+        DamagedRecord = 8,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unknown => "UNKNOWN",
+                Self::DiskPressure => "DISK_PRESSURE",
+                Self::DiskFull => "DISK_FULL",
+                Self::DiskFailed => "DISK_FAILED",
+                Self::DiskStalled => "DISK_STALLED",
+                Self::NoProcesses => "NO_PROCESSES",
+                Self::NoDescriptors => "NO_DESCRIPTORS",
+                Self::Oversize => "OVERSIZE",
+                Self::DamagedRecord => "DAMAGED_RECORD",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "UNKNOWN" => Some(Self::Unknown),
+                "DISK_PRESSURE" => Some(Self::DiskPressure),
+                "DISK_FULL" => Some(Self::DiskFull),
+                "DISK_FAILED" => Some(Self::DiskFailed),
+                "DISK_STALLED" => Some(Self::DiskStalled),
+                "NO_PROCESSES" => Some(Self::NoProcesses),
+                "NO_DESCRIPTORS" => Some(Self::NoDescriptors),
+                "OVERSIZE" => Some(Self::Oversize),
+                "DAMAGED_RECORD" => Some(Self::DamagedRecord),
+                _ => None,
+            }
+        }
+    }
+}
+/// Sent by an agent to the master whenever its conditions change. It replaces all earlier ones.
+#[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
+#[prost(prost_path = "crate::protobuf::runtime")]
+pub struct AgentConditionsMessage {
+    #[prost(message, required, tag = "1")]
+    pub agent_id: super::super::v1::AgentId,
+    #[prost(message, repeated, tag = "2")]
+    pub conditions: crate::protobuf::runtime::alloc::vec::Vec<AgentCondition>,
 }
 /// An extension field appended to a serialized `RegisterSlaveMessage` or `ReregisterSlaveMessage`. Other masters
 /// ignore it.
-#[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
+#[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct RegistrationExtension {
     #[prost(message, optional, tag = "50001")]
     pub announcement: ::core::option::Option<AgentAnnouncement>,
 }
-/// The response of the master's `/api/ext/v1/scheduler/agents`.
+/// An extension field appended to a serialized `SlaveRegisteredMessage` or `SlaveReregisteredMessage`. Other agents
+/// ignore it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
+#[prost(prost_path = "crate::protobuf::runtime")]
+pub struct ConfirmationExtension {
+    /// Whether the master takes an `AgentConditionsMessage`. Another one may close the connection that carries it.
+    #[prost(bool, optional, tag = "50001")]
+    pub accepts_conditions: ::core::option::Option<bool>,
+}
+/// The response of the master's `/api/ext/v1/scheduler/agents`, and of `/agent-conditions`.
 #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
 #[prost(prost_path = "crate::protobuf::runtime")]
 pub struct AgentDirectory {
@@ -100,7 +207,7 @@ pub struct AgentDirectory {
 }
 /// Nested message and enum types in `AgentDirectory`.
 pub mod agent_directory {
-    #[derive(Clone, PartialEq, Eq, Hash, crate::protobuf::runtime::Message)]
+    #[derive(Clone, PartialEq, crate::protobuf::runtime::Message)]
     #[prost(prost_path = "crate::protobuf::runtime")]
     pub struct Agent {
         #[prost(message, required, tag = "1")]
@@ -132,6 +239,10 @@ pub mod agent_directory {
         /// Whether a drain kills its tasks, or has done so.
         #[prost(bool, optional, tag = "9")]
         pub draining: ::core::option::Option<bool>,
+        /// What the agent has last reported about its health. Only a caller who may view all tasks and roles gets the
+        /// subjects and messages.
+        #[prost(message, repeated, tag = "10")]
+        pub conditions: crate::protobuf::runtime::alloc::vec::Vec<super::AgentCondition>,
     }
     /// Nested message and enum types in `Agent`.
     pub mod agent {

@@ -10388,11 +10388,12 @@ impl Message for crate::ext::v1::Registry {
 static TABLE_579: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::AgentAnnouncement>(),
     required: 0,
-    only_plain: true,
+    only_plain: false,
     fields: &[
     Field { number: 1, name: "release", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 2, name: "features", repeated: true, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 3, name: "latest_destroy", repeated: false, kind: Kind::Plain, wire: Wire::Bytes },
+    Field { number: 4, name: "conditions", repeated: true, kind: Kind::Message(&TABLE_580), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::AgentAnnouncement {
@@ -10404,6 +10405,44 @@ impl Message for crate::ext::v1::AgentAnnouncement {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_580: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::AgentCondition>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "kind", repeated: false, kind: Kind::Enum(Numbers { small: 511, any: |number| crate::ext::v1::agent_condition::Kind::try_from(number).is_ok() }), wire: Wire::Varint },
+    Field { number: 2, name: "subject", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 3, name: "message", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 4, name: "since", repeated: false, kind: Kind::Message(&TABLE_8), wire: Wire::Bytes },
+    Field { number: 5, name: "prevents_launches", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+],
+};
+impl Message for crate::ext::v1::AgentCondition {
+    const FULL_NAME: &'static str = "mesos.ext.v1.AgentCondition";
+    fn table() -> &'static Table { &TABLE_580 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_581: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::AgentConditionsMessage>(),
+    required: 1,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "agent_id", repeated: false, kind: Kind::Message(&TABLE_2), wire: Wire::Bytes },
+    Field { number: 2, name: "conditions", repeated: true, kind: Kind::Message(&TABLE_580), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::AgentConditionsMessage {
+    const FULL_NAME: &'static str = "mesos.ext.v1.AgentConditionsMessage";
+    fn table() -> &'static Table { &TABLE_581 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+wire_message!(crate::ext::v1::AgentConditionsMessage);
+static TABLE_582: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::RegistrationExtension>(),
     required: 0,
     only_plain: false,
@@ -10413,33 +10452,49 @@ static TABLE_580: Table = Table {
 };
 impl Message for crate::ext::v1::RegistrationExtension {
     const FULL_NAME: &'static str = "mesos.ext.v1.RegistrationExtension";
-    fn table() -> &'static Table { &TABLE_580 }
+    fn table() -> &'static Table { &TABLE_582 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_581: Table = Table {
+static TABLE_583: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::ConfirmationExtension>(),
+    required: 0,
+    only_plain: true,
+    fields: &[
+    Field { number: 50001, name: "accepts_conditions", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+],
+};
+impl Message for crate::ext::v1::ConfirmationExtension {
+    const FULL_NAME: &'static str = "mesos.ext.v1.ConfirmationExtension";
+    fn table() -> &'static Table { &TABLE_583 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_584: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::AgentDirectory>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "agents", repeated: true, kind: Kind::Message(&TABLE_582), wire: Wire::Bytes },
+    Field { number: 1, name: "agents", repeated: true, kind: Kind::Message(&TABLE_585), wire: Wire::Bytes },
     Field { number: 2, name: "may_be_incomplete", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 3, name: "quota_usage", repeated: false, kind: Kind::Message(&TABLE_583), wire: Wire::Bytes },
+    Field { number: 3, name: "quota_usage", repeated: false, kind: Kind::Message(&TABLE_586), wire: Wire::Bytes },
     Field { number: 4, name: "drain_locked", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 5, name: "time", repeated: false, kind: Kind::Message(&TABLE_8), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::AgentDirectory {
     const FULL_NAME: &'static str = "mesos.ext.v1.AgentDirectory";
-    fn table() -> &'static Table { &TABLE_581 }
+    fn table() -> &'static Table { &TABLE_584 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_582: Table = Table {
+static TABLE_585: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::agent_directory::Agent>(),
     required: 1,
     only_plain: false,
@@ -10453,35 +10508,36 @@ static TABLE_582: Table = Table {
     Field { number: 7, name: "feature_source", repeated: false, kind: Kind::Enum(Numbers { small: 7, any: |number| crate::ext::v1::agent_directory::agent::FeatureSource::try_from(number).is_ok() }), wire: Wire::Varint },
     Field { number: 8, name: "deactivated", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 9, name: "draining", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+    Field { number: 10, name: "conditions", repeated: true, kind: Kind::Message(&TABLE_580), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::agent_directory::Agent {
     const FULL_NAME: &'static str = "mesos.ext.v1.AgentDirectory.Agent";
-    fn table() -> &'static Table { &TABLE_582 }
+    fn table() -> &'static Table { &TABLE_585 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_583: Table = Table {
+static TABLE_586: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::QuotaUsage>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "roles", repeated: true, kind: Kind::Message(&TABLE_584), wire: Wire::Bytes },
+    Field { number: 1, name: "roles", repeated: true, kind: Kind::Message(&TABLE_587), wire: Wire::Bytes },
     Field { number: 2, name: "available_headroom", repeated: true, kind: Kind::Message(&TABLE_575), wire: Wire::Bytes },
     Field { number: 3, name: "required_headroom", repeated: true, kind: Kind::Message(&TABLE_575), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::QuotaUsage {
     const FULL_NAME: &'static str = "mesos.ext.v1.QuotaUsage";
-    fn table() -> &'static Table { &TABLE_583 }
+    fn table() -> &'static Table { &TABLE_586 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_584: Table = Table {
+static TABLE_587: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::quota_usage::Role>(),
     required: 1,
     only_plain: false,
@@ -10493,30 +10549,30 @@ static TABLE_584: Table = Table {
 };
 impl Message for crate::ext::v1::quota_usage::Role {
     const FULL_NAME: &'static str = "mesos.ext.v1.QuotaUsage.Role";
-    fn table() -> &'static Table { &TABLE_584 }
+    fn table() -> &'static Table { &TABLE_587 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_585: Table = Table {
+static TABLE_588: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::AgentCall>(),
     required: 0,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 7, any: |number| crate::ext::v1::agent_call::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "prune_images", repeated: false, kind: Kind::Message(&TABLE_586), wire: Wire::Bytes },
+    Field { number: 2, name: "prune_images", repeated: false, kind: Kind::Message(&TABLE_589), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::AgentCall {
     const FULL_NAME: &'static str = "mesos.ext.v1.AgentCall";
-    fn table() -> &'static Table { &TABLE_585 }
+    fn table() -> &'static Table { &TABLE_588 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_586: Table = Table {
+static TABLE_589: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::agent_call::PruneImages>(),
     required: 0,
     only_plain: false,
@@ -10528,59 +10584,6 @@ static TABLE_586: Table = Table {
 };
 impl Message for crate::ext::v1::agent_call::PruneImages {
     const FULL_NAME: &'static str = "mesos.ext.v1.AgentCall.PruneImages";
-    fn table() -> &'static Table { &TABLE_586 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_587: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::AgentResponse>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 7, any: |number| crate::ext::v1::agent_response::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "list_images", repeated: false, kind: Kind::Message(&TABLE_588), wire: Wire::Bytes },
-    Field { number: 3, name: "prune_images", repeated: false, kind: Kind::Message(&TABLE_589), wire: Wire::Bytes },
-],
-};
-impl Message for crate::ext::v1::AgentResponse {
-    const FULL_NAME: &'static str = "mesos.ext.v1.AgentResponse";
-    fn table() -> &'static Table { &TABLE_587 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_588: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::agent_response::ListImages>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "images", repeated: true, kind: Kind::Message(&TABLE_590), wire: Wire::Bytes },
-],
-};
-impl Message for crate::ext::v1::agent_response::ListImages {
-    const FULL_NAME: &'static str = "mesos.ext.v1.AgentResponse.ListImages";
-    fn table() -> &'static Table { &TABLE_588 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_589: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::agent_response::PruneImages>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "removed", repeated: true, kind: Kind::Message(&TABLE_590), wire: Wire::Bytes },
-    Field { number: 2, name: "freed_bytes", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 3, name: "kept", repeated: true, kind: Kind::Message(&TABLE_590), wire: Wire::Bytes },
-    Field { number: 4, name: "held", repeated: true, kind: Kind::Message(&TABLE_591), wire: Wire::Bytes },
-],
-};
-impl Message for crate::ext::v1::agent_response::PruneImages {
-    const FULL_NAME: &'static str = "mesos.ext.v1.AgentResponse.PruneImages";
     fn table() -> &'static Table { &TABLE_589 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
@@ -10588,6 +10591,59 @@ impl Message for crate::ext::v1::agent_response::PruneImages {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_590: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::AgentResponse>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 7, any: |number| crate::ext::v1::agent_response::Type::try_from(number).is_ok() }), wire: Wire::Varint },
+    Field { number: 2, name: "list_images", repeated: false, kind: Kind::Message(&TABLE_591), wire: Wire::Bytes },
+    Field { number: 3, name: "prune_images", repeated: false, kind: Kind::Message(&TABLE_592), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::AgentResponse {
+    const FULL_NAME: &'static str = "mesos.ext.v1.AgentResponse";
+    fn table() -> &'static Table { &TABLE_590 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_591: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::agent_response::ListImages>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "images", repeated: true, kind: Kind::Message(&TABLE_593), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::agent_response::ListImages {
+    const FULL_NAME: &'static str = "mesos.ext.v1.AgentResponse.ListImages";
+    fn table() -> &'static Table { &TABLE_591 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_592: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::agent_response::PruneImages>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "removed", repeated: true, kind: Kind::Message(&TABLE_593), wire: Wire::Bytes },
+    Field { number: 2, name: "freed_bytes", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+    Field { number: 3, name: "kept", repeated: true, kind: Kind::Message(&TABLE_593), wire: Wire::Bytes },
+    Field { number: 4, name: "held", repeated: true, kind: Kind::Message(&TABLE_594), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::agent_response::PruneImages {
+    const FULL_NAME: &'static str = "mesos.ext.v1.AgentResponse.PruneImages";
+    fn table() -> &'static Table { &TABLE_592 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_593: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::StoredImage>(),
     required: 1,
     only_plain: true,
@@ -10604,13 +10660,13 @@ static TABLE_590: Table = Table {
 };
 impl Message for crate::ext::v1::StoredImage {
     const FULL_NAME: &'static str = "mesos.ext.v1.StoredImage";
-    fn table() -> &'static Table { &TABLE_590 }
+    fn table() -> &'static Table { &TABLE_593 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_591: Table = Table {
+static TABLE_594: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::HeldLayer>(),
     required: 0,
     only_plain: true,
@@ -10621,35 +10677,35 @@ static TABLE_591: Table = Table {
 };
 impl Message for crate::ext::v1::HeldLayer {
     const FULL_NAME: &'static str = "mesos.ext.v1.HeldLayer";
-    fn table() -> &'static Table { &TABLE_591 }
+    fn table() -> &'static Table { &TABLE_594 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_592: Table = Table {
+static TABLE_595: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::Call>(),
     required: 0,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 15423, any: |number| crate::ext::v1::call::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "explain_role", repeated: false, kind: Kind::Message(&TABLE_593), wire: Wire::Bytes },
-    Field { number: 3, name: "update_quota", repeated: false, kind: Kind::Message(&TABLE_594), wire: Wire::Bytes },
-    Field { number: 4, name: "plan_maintenance", repeated: false, kind: Kind::Message(&TABLE_595), wire: Wire::Bytes },
-    Field { number: 5, name: "kill_task", repeated: false, kind: Kind::Message(&TABLE_596), wire: Wire::Bytes },
-    Field { number: 10, name: "list_tasks", repeated: false, kind: Kind::Message(&TABLE_597), wire: Wire::Bytes },
-    Field { number: 11, name: "list_offers", repeated: false, kind: Kind::Message(&TABLE_598), wire: Wire::Bytes },
+    Field { number: 2, name: "explain_role", repeated: false, kind: Kind::Message(&TABLE_596), wire: Wire::Bytes },
+    Field { number: 3, name: "update_quota", repeated: false, kind: Kind::Message(&TABLE_597), wire: Wire::Bytes },
+    Field { number: 4, name: "plan_maintenance", repeated: false, kind: Kind::Message(&TABLE_598), wire: Wire::Bytes },
+    Field { number: 5, name: "kill_task", repeated: false, kind: Kind::Message(&TABLE_599), wire: Wire::Bytes },
+    Field { number: 10, name: "list_tasks", repeated: false, kind: Kind::Message(&TABLE_600), wire: Wire::Bytes },
+    Field { number: 11, name: "list_offers", repeated: false, kind: Kind::Message(&TABLE_601), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::Call {
     const FULL_NAME: &'static str = "mesos.ext.v1.Call";
-    fn table() -> &'static Table { &TABLE_592 }
+    fn table() -> &'static Table { &TABLE_595 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_593: Table = Table {
+static TABLE_596: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::call::ExplainRole>(),
     required: 1,
     only_plain: true,
@@ -10659,13 +10715,13 @@ static TABLE_593: Table = Table {
 };
 impl Message for crate::ext::v1::call::ExplainRole {
     const FULL_NAME: &'static str = "mesos.ext.v1.Call.ExplainRole";
-    fn table() -> &'static Table { &TABLE_593 }
+    fn table() -> &'static Table { &TABLE_596 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_594: Table = Table {
+static TABLE_597: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::call::UpdateQuota>(),
     required: 0,
     only_plain: false,
@@ -10676,13 +10732,13 @@ static TABLE_594: Table = Table {
 };
 impl Message for crate::ext::v1::call::UpdateQuota {
     const FULL_NAME: &'static str = "mesos.ext.v1.Call.UpdateQuota";
-    fn table() -> &'static Table { &TABLE_594 }
+    fn table() -> &'static Table { &TABLE_597 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_595: Table = Table {
+static TABLE_598: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::call::PlanMaintenance>(),
     required: 0,
     only_plain: false,
@@ -10693,13 +10749,13 @@ static TABLE_595: Table = Table {
 };
 impl Message for crate::ext::v1::call::PlanMaintenance {
     const FULL_NAME: &'static str = "mesos.ext.v1.Call.PlanMaintenance";
-    fn table() -> &'static Table { &TABLE_595 }
+    fn table() -> &'static Table { &TABLE_598 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_596: Table = Table {
+static TABLE_599: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::call::KillTask>(),
     required: 3,
     only_plain: false,
@@ -10711,13 +10767,13 @@ static TABLE_596: Table = Table {
 };
 impl Message for crate::ext::v1::call::KillTask {
     const FULL_NAME: &'static str = "mesos.ext.v1.Call.KillTask";
-    fn table() -> &'static Table { &TABLE_596 }
+    fn table() -> &'static Table { &TABLE_599 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_597: Table = Table {
+static TABLE_600: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::call::ListTasks>(),
     required: 0,
     only_plain: false,
@@ -10734,13 +10790,13 @@ static TABLE_597: Table = Table {
 };
 impl Message for crate::ext::v1::call::ListTasks {
     const FULL_NAME: &'static str = "mesos.ext.v1.Call.ListTasks";
-    fn table() -> &'static Table { &TABLE_597 }
+    fn table() -> &'static Table { &TABLE_600 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_598: Table = Table {
+static TABLE_601: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::call::ListOffers>(),
     required: 0,
     only_plain: false,
@@ -10753,35 +10809,35 @@ static TABLE_598: Table = Table {
 };
 impl Message for crate::ext::v1::call::ListOffers {
     const FULL_NAME: &'static str = "mesos.ext.v1.Call.ListOffers";
-    fn table() -> &'static Table { &TABLE_598 }
+    fn table() -> &'static Table { &TABLE_601 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_599: Table = Table {
+static TABLE_602: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::Response>(),
     required: 0,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 15367, any: |number| crate::ext::v1::response::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "explain_role", repeated: false, kind: Kind::Message(&TABLE_609), wire: Wire::Bytes },
-    Field { number: 3, name: "get_quota", repeated: false, kind: Kind::Message(&TABLE_600), wire: Wire::Bytes },
-    Field { number: 10, name: "list_tasks", repeated: false, kind: Kind::Message(&TABLE_602), wire: Wire::Bytes },
-    Field { number: 11, name: "list_offers", repeated: false, kind: Kind::Message(&TABLE_608), wire: Wire::Bytes },
-    Field { number: 12, name: "list_absent_agents", repeated: false, kind: Kind::Message(&TABLE_606), wire: Wire::Bytes },
-    Field { number: 13, name: "get_history", repeated: false, kind: Kind::Message(&TABLE_604), wire: Wire::Bytes },
+    Field { number: 2, name: "explain_role", repeated: false, kind: Kind::Message(&TABLE_612), wire: Wire::Bytes },
+    Field { number: 3, name: "get_quota", repeated: false, kind: Kind::Message(&TABLE_603), wire: Wire::Bytes },
+    Field { number: 10, name: "list_tasks", repeated: false, kind: Kind::Message(&TABLE_605), wire: Wire::Bytes },
+    Field { number: 11, name: "list_offers", repeated: false, kind: Kind::Message(&TABLE_611), wire: Wire::Bytes },
+    Field { number: 12, name: "list_absent_agents", repeated: false, kind: Kind::Message(&TABLE_609), wire: Wire::Bytes },
+    Field { number: 13, name: "get_history", repeated: false, kind: Kind::Message(&TABLE_607), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::Response {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response";
-    fn table() -> &'static Table { &TABLE_599 }
+    fn table() -> &'static Table { &TABLE_602 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_600: Table = Table {
+static TABLE_603: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::GetQuota>(),
     required: 0,
     only_plain: false,
@@ -10791,13 +10847,13 @@ static TABLE_600: Table = Table {
 };
 impl Message for crate::ext::v1::response::GetQuota {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.GetQuota";
-    fn table() -> &'static Table { &TABLE_600 }
+    fn table() -> &'static Table { &TABLE_603 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_601: Table = Table {
+static TABLE_604: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::Name>(),
     required: 3,
     only_plain: true,
@@ -10808,33 +10864,33 @@ static TABLE_601: Table = Table {
 };
 impl Message for crate::ext::v1::response::Name {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.Name";
-    fn table() -> &'static Table { &TABLE_601 }
+    fn table() -> &'static Table { &TABLE_604 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_602: Table = Table {
+static TABLE_605: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::ListTasks>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "total", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 2, name: "counts", repeated: true, kind: Kind::Message(&TABLE_603), wire: Wire::Bytes },
+    Field { number: 2, name: "counts", repeated: true, kind: Kind::Message(&TABLE_606), wire: Wire::Bytes },
     Field { number: 3, name: "tasks", repeated: true, kind: Kind::Message(&TABLE_91), wire: Wire::Bytes },
-    Field { number: 4, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_601), wire: Wire::Bytes },
-    Field { number: 5, name: "agents", repeated: true, kind: Kind::Message(&TABLE_601), wire: Wire::Bytes },
+    Field { number: 4, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_604), wire: Wire::Bytes },
+    Field { number: 5, name: "agents", repeated: true, kind: Kind::Message(&TABLE_604), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::response::ListTasks {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.ListTasks";
-    fn table() -> &'static Table { &TABLE_602 }
+    fn table() -> &'static Table { &TABLE_605 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_603: Table = Table {
+static TABLE_606: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::list_tasks::Count>(),
     required: 3,
     only_plain: false,
@@ -10845,30 +10901,30 @@ static TABLE_603: Table = Table {
 };
 impl Message for crate::ext::v1::response::list_tasks::Count {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.ListTasks.Count";
-    fn table() -> &'static Table { &TABLE_603 }
+    fn table() -> &'static Table { &TABLE_606 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_604: Table = Table {
+static TABLE_607: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::GetHistory>(),
     required: 0,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "names", repeated: true, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 2, name: "samples", repeated: true, kind: Kind::Message(&TABLE_605), wire: Wire::Bytes },
+    Field { number: 2, name: "samples", repeated: true, kind: Kind::Message(&TABLE_608), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::response::GetHistory {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.GetHistory";
-    fn table() -> &'static Table { &TABLE_604 }
+    fn table() -> &'static Table { &TABLE_607 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_605: Table = Table {
+static TABLE_608: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::get_history::Sample>(),
     required: 1,
     only_plain: true,
@@ -10879,29 +10935,29 @@ static TABLE_605: Table = Table {
 };
 impl Message for crate::ext::v1::response::get_history::Sample {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.GetHistory.Sample";
-    fn table() -> &'static Table { &TABLE_605 }
+    fn table() -> &'static Table { &TABLE_608 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_606: Table = Table {
+static TABLE_609: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::ListAbsentAgents>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "agents", repeated: true, kind: Kind::Message(&TABLE_607), wire: Wire::Bytes },
+    Field { number: 1, name: "agents", repeated: true, kind: Kind::Message(&TABLE_610), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::response::ListAbsentAgents {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.ListAbsentAgents";
-    fn table() -> &'static Table { &TABLE_606 }
+    fn table() -> &'static Table { &TABLE_609 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_607: Table = Table {
+static TABLE_610: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::list_absent_agents::Agent>(),
     required: 1,
     only_plain: false,
@@ -10914,37 +10970,37 @@ static TABLE_607: Table = Table {
 };
 impl Message for crate::ext::v1::response::list_absent_agents::Agent {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.ListAbsentAgents.Agent";
-    fn table() -> &'static Table { &TABLE_607 }
+    fn table() -> &'static Table { &TABLE_610 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_608: Table = Table {
+static TABLE_611: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::response::ListOffers>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "total", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 2, name: "offers", repeated: true, kind: Kind::Message(&TABLE_72), wire: Wire::Bytes },
-    Field { number: 3, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_601), wire: Wire::Bytes },
+    Field { number: 3, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_604), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::response::ListOffers {
     const FULL_NAME: &'static str = "mesos.ext.v1.Response.ListOffers";
-    fn table() -> &'static Table { &TABLE_608 }
+    fn table() -> &'static Table { &TABLE_611 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_609: Table = Table {
+static TABLE_612: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::RoleExplanation>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "role", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 2, name: "quota", repeated: false, kind: Kind::Message(&TABLE_610), wire: Wire::Bytes },
+    Field { number: 2, name: "quota", repeated: false, kind: Kind::Message(&TABLE_613), wire: Wire::Bytes },
     Field { number: 3, name: "weight", repeated: false, kind: Kind::Plain, wire: Wire::Fixed64 },
     Field { number: 4, name: "dominant_share", repeated: false, kind: Kind::Plain, wire: Wire::Fixed64 },
     Field { number: 5, name: "allocated", repeated: true, kind: Kind::Message(&TABLE_575), wire: Wire::Bytes },
@@ -10955,23 +11011,23 @@ static TABLE_609: Table = Table {
     Field { number: 10, name: "headroom_required", repeated: true, kind: Kind::Message(&TABLE_575), wire: Wire::Bytes },
     Field { number: 11, name: "headroom_required_for_role", repeated: true, kind: Kind::Message(&TABLE_575), wire: Wire::Bytes },
     Field { number: 12, name: "headroom_available", repeated: true, kind: Kind::Message(&TABLE_575), wire: Wire::Bytes },
-    Field { number: 13, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_611), wire: Wire::Bytes },
+    Field { number: 13, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_614), wire: Wire::Bytes },
     Field { number: 14, name: "reasons", repeated: true, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 15, name: "framework_count", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 16, name: "above", repeated: true, kind: Kind::Message(&TABLE_612), wire: Wire::Bytes },
-    Field { number: 17, name: "below", repeated: true, kind: Kind::Message(&TABLE_612), wire: Wire::Bytes },
+    Field { number: 16, name: "above", repeated: true, kind: Kind::Message(&TABLE_615), wire: Wire::Bytes },
+    Field { number: 17, name: "below", repeated: true, kind: Kind::Message(&TABLE_615), wire: Wire::Bytes },
     Field { number: 18, name: "below_count", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
 ],
 };
 impl Message for crate::ext::v1::RoleExplanation {
     const FULL_NAME: &'static str = "mesos.ext.v1.RoleExplanation";
-    fn table() -> &'static Table { &TABLE_609 }
+    fn table() -> &'static Table { &TABLE_612 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_610: Table = Table {
+static TABLE_613: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::role_explanation::Quota>(),
     required: 0,
     only_plain: false,
@@ -10982,13 +11038,13 @@ static TABLE_610: Table = Table {
 };
 impl Message for crate::ext::v1::role_explanation::Quota {
     const FULL_NAME: &'static str = "mesos.ext.v1.RoleExplanation.Quota";
-    fn table() -> &'static Table { &TABLE_610 }
+    fn table() -> &'static Table { &TABLE_613 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_611: Table = Table {
+static TABLE_614: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::role_explanation::Framework>(),
     required: 1,
     only_plain: false,
@@ -11008,13 +11064,13 @@ static TABLE_611: Table = Table {
 };
 impl Message for crate::ext::v1::role_explanation::Framework {
     const FULL_NAME: &'static str = "mesos.ext.v1.RoleExplanation.Framework";
-    fn table() -> &'static Table { &TABLE_611 }
+    fn table() -> &'static Table { &TABLE_614 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_612: Table = Table {
+static TABLE_615: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::role_explanation::TreeShare>(),
     required: 1,
     only_plain: false,
@@ -11027,30 +11083,30 @@ static TABLE_612: Table = Table {
 };
 impl Message for crate::ext::v1::role_explanation::TreeShare {
     const FULL_NAME: &'static str = "mesos.ext.v1.RoleExplanation.TreeShare";
-    fn table() -> &'static Table { &TABLE_612 }
+    fn table() -> &'static Table { &TABLE_615 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_613: Table = Table {
+static TABLE_616: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::SchedulerResponse>(),
     required: 0,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 3, any: |number| crate::ext::v1::scheduler_response::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "reconcile_operations", repeated: false, kind: Kind::Message(&TABLE_614), wire: Wire::Bytes },
+    Field { number: 2, name: "reconcile_operations", repeated: false, kind: Kind::Message(&TABLE_617), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::SchedulerResponse {
     const FULL_NAME: &'static str = "mesos.ext.v1.SchedulerResponse";
-    fn table() -> &'static Table { &TABLE_613 }
+    fn table() -> &'static Table { &TABLE_616 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_614: Table = Table {
+static TABLE_617: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::scheduler_response::ReconcileOperations>(),
     required: 0,
     only_plain: false,
@@ -11060,13 +11116,13 @@ static TABLE_614: Table = Table {
 };
 impl Message for crate::ext::v1::scheduler_response::ReconcileOperations {
     const FULL_NAME: &'static str = "mesos.ext.v1.SchedulerResponse.ReconcileOperations";
-    fn table() -> &'static Table { &TABLE_614 }
+    fn table() -> &'static Table { &TABLE_617 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_615: Table = Table {
+static TABLE_618: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::EndedOperations>(),
     required: 0,
     only_plain: false,
@@ -11078,30 +11134,30 @@ static TABLE_615: Table = Table {
 };
 impl Message for crate::ext::v1::EndedOperations {
     const FULL_NAME: &'static str = "mesos.ext.v1.EndedOperations";
-    fn table() -> &'static Table { &TABLE_615 }
+    fn table() -> &'static Table { &TABLE_618 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_616: Table = Table {
+static TABLE_619: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::DrainAgentCall>(),
     required: 3,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 137438953472, any: |number| crate::ext::v1::drain_agent_call::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 21, name: "drain_agent", repeated: false, kind: Kind::Message(&TABLE_618), wire: Wire::Bytes },
+    Field { number: 21, name: "drain_agent", repeated: false, kind: Kind::Message(&TABLE_621), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::DrainAgentCall {
     const FULL_NAME: &'static str = "mesos.ext.v1.DrainAgentCall";
-    fn table() -> &'static Table { &TABLE_616 }
+    fn table() -> &'static Table { &TABLE_619 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_617: Table = Table {
+static TABLE_620: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::drain_agent_call::Duration>(),
     required: 0,
     only_plain: true,
@@ -11112,31 +11168,31 @@ static TABLE_617: Table = Table {
 };
 impl Message for crate::ext::v1::drain_agent_call::Duration {
     const FULL_NAME: &'static str = "mesos.ext.v1.DrainAgentCall.Duration";
-    fn table() -> &'static Table { &TABLE_617 }
+    fn table() -> &'static Table { &TABLE_620 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_618: Table = Table {
+static TABLE_621: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::drain_agent_call::DrainAgent>(),
     required: 3,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "agent_id", repeated: false, kind: Kind::Message(&TABLE_2), wire: Wire::Bytes },
-    Field { number: 2, name: "max_grace_period", repeated: false, kind: Kind::Message(&TABLE_617), wire: Wire::Bytes },
+    Field { number: 2, name: "max_grace_period", repeated: false, kind: Kind::Message(&TABLE_620), wire: Wire::Bytes },
     Field { number: 3, name: "mark_gone", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
 ],
 };
 impl Message for crate::ext::v1::drain_agent_call::DrainAgent {
     const FULL_NAME: &'static str = "mesos.ext.v1.DrainAgentCall.DrainAgent";
-    fn table() -> &'static Table { &TABLE_618 }
+    fn table() -> &'static Table { &TABLE_621 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_619: Table = Table {
+static TABLE_622: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::VolumeClaim>(),
     required: 1,
     only_plain: false,
@@ -11147,13 +11203,13 @@ static TABLE_619: Table = Table {
 };
 impl Message for crate::ext::v1::VolumeClaim {
     const FULL_NAME: &'static str = "mesos.ext.v1.VolumeClaim";
-    fn table() -> &'static Table { &TABLE_619 }
+    fn table() -> &'static Table { &TABLE_622 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_620: Table = Table {
+static TABLE_623: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::VolumeOwner>(),
     required: 3,
     only_plain: false,
@@ -11163,56 +11219,56 @@ static TABLE_620: Table = Table {
     Field { number: 3, name: "name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 4, name: "agent_id", repeated: false, kind: Kind::Message(&TABLE_2), wire: Wire::Bytes },
     Field { number: 5, name: "hostname", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 6, name: "claims", repeated: true, kind: Kind::Message(&TABLE_619), wire: Wire::Bytes },
+    Field { number: 6, name: "claims", repeated: true, kind: Kind::Message(&TABLE_622), wire: Wire::Bytes },
     Field { number: 7, name: "creating", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
 ],
 };
 impl Message for crate::ext::v1::VolumeOwner {
     const FULL_NAME: &'static str = "mesos.ext.v1.VolumeOwner";
-    fn table() -> &'static Table { &TABLE_620 }
+    fn table() -> &'static Table { &TABLE_623 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_621: Table = Table {
+static TABLE_624: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::ClaimVolumesMessage>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "request", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 2, name: "owner", repeated: false, kind: Kind::Message(&TABLE_620), wire: Wire::Bytes },
+    Field { number: 2, name: "owner", repeated: false, kind: Kind::Message(&TABLE_623), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::ClaimVolumesMessage {
     const FULL_NAME: &'static str = "mesos.ext.v1.ClaimVolumesMessage";
-    fn table() -> &'static Table { &TABLE_621 }
+    fn table() -> &'static Table { &TABLE_624 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::ext::v1::ClaimVolumesMessage);
-static TABLE_622: Table = Table {
+static TABLE_625: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::VolumesClaimedMessage>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "request", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 2, name: "denials", repeated: true, kind: Kind::Message(&TABLE_623), wire: Wire::Bytes },
+    Field { number: 2, name: "denials", repeated: true, kind: Kind::Message(&TABLE_626), wire: Wire::Bytes },
     Field { number: 3, name: "rejection", repeated: false, kind: Kind::Plain, wire: Wire::Text },
 ],
 };
 impl Message for crate::ext::v1::VolumesClaimedMessage {
     const FULL_NAME: &'static str = "mesos.ext.v1.VolumesClaimedMessage";
-    fn table() -> &'static Table { &TABLE_622 }
+    fn table() -> &'static Table { &TABLE_625 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::ext::v1::VolumesClaimedMessage);
-static TABLE_623: Table = Table {
+static TABLE_626: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::volumes_claimed_message::Denial>(),
     required: 2,
     only_plain: true,
@@ -11224,47 +11280,47 @@ static TABLE_623: Table = Table {
 };
 impl Message for crate::ext::v1::volumes_claimed_message::Denial {
     const FULL_NAME: &'static str = "mesos.ext.v1.VolumesClaimedMessage.Denial";
-    fn table() -> &'static Table { &TABLE_623 }
+    fn table() -> &'static Table { &TABLE_626 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_624: Table = Table {
+static TABLE_627: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::RegistryVolumeOwners>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 50003, name: "volume_owners", repeated: true, kind: Kind::Message(&TABLE_620), wire: Wire::Bytes },
+    Field { number: 50003, name: "volume_owners", repeated: true, kind: Kind::Message(&TABLE_623), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::RegistryVolumeOwners {
     const FULL_NAME: &'static str = "mesos.ext.v1.RegistryVolumeOwners";
-    fn table() -> &'static Table { &TABLE_624 }
+    fn table() -> &'static Table { &TABLE_627 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_625: Table = Table {
+static TABLE_628: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::AdmitVolumeMessage>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "request", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 2, name: "volume", repeated: false, kind: Kind::Message(&TABLE_626), wire: Wire::Bytes },
+    Field { number: 2, name: "volume", repeated: false, kind: Kind::Message(&TABLE_629), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::AdmitVolumeMessage {
     const FULL_NAME: &'static str = "mesos.ext.v1.AdmitVolumeMessage";
-    fn table() -> &'static Table { &TABLE_625 }
+    fn table() -> &'static Table { &TABLE_628 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::ext::v1::AdmitVolumeMessage);
-static TABLE_626: Table = Table {
+static TABLE_629: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::admit_volume_message::Volume>(),
     required: 6,
     only_plain: true,
@@ -11277,13 +11333,13 @@ static TABLE_626: Table = Table {
 };
 impl Message for crate::ext::v1::admit_volume_message::Volume {
     const FULL_NAME: &'static str = "mesos.ext.v1.AdmitVolumeMessage.Volume";
-    fn table() -> &'static Table { &TABLE_626 }
+    fn table() -> &'static Table { &TABLE_629 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_627: Table = Table {
+static TABLE_630: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::VolumeAdmittedMessage>(),
     required: 1,
     only_plain: true,
@@ -11294,32 +11350,32 @@ static TABLE_627: Table = Table {
 };
 impl Message for crate::ext::v1::VolumeAdmittedMessage {
     const FULL_NAME: &'static str = "mesos.ext.v1.VolumeAdmittedMessage";
-    fn table() -> &'static Table { &TABLE_627 }
+    fn table() -> &'static Table { &TABLE_630 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::ext::v1::VolumeAdmittedMessage);
-static TABLE_628: Table = Table {
+static TABLE_631: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::UnconfirmedDestroys>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "agent_id", repeated: false, kind: Kind::Message(&TABLE_2), wire: Wire::Bytes },
     Field { number: 2, name: "sequence", repeated: true, kind: Kind::Plain, wire: Wire::Bytes },
-    Field { number: 3, name: "destroys", repeated: true, kind: Kind::Message(&TABLE_629), wire: Wire::Bytes },
+    Field { number: 3, name: "destroys", repeated: true, kind: Kind::Message(&TABLE_632), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::UnconfirmedDestroys {
     const FULL_NAME: &'static str = "mesos.ext.v1.UnconfirmedDestroys";
-    fn table() -> &'static Table { &TABLE_628 }
+    fn table() -> &'static Table { &TABLE_631 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_629: Table = Table {
+static TABLE_632: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::unconfirmed_destroys::Destroy>(),
     required: 3,
     only_plain: false,
@@ -11331,13 +11387,13 @@ static TABLE_629: Table = Table {
 };
 impl Message for crate::ext::v1::unconfirmed_destroys::Destroy {
     const FULL_NAME: &'static str = "mesos.ext.v1.UnconfirmedDestroys.Destroy";
-    fn table() -> &'static Table { &TABLE_629 }
+    fn table() -> &'static Table { &TABLE_632 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_630: Table = Table {
+static TABLE_633: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::HostnameExemption>(),
     required: 7,
     only_plain: false,
@@ -11349,65 +11405,6 @@ static TABLE_630: Table = Table {
 };
 impl Message for crate::ext::v1::HostnameExemption {
     const FULL_NAME: &'static str = "mesos.ext.v1.HostnameExemption";
-    fn table() -> &'static Table { &TABLE_630 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_631: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::Handover>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "master_id", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 2, name: "unconfirmed_destroys", repeated: true, kind: Kind::Message(&TABLE_628), wire: Wire::Bytes },
-    Field { number: 3, name: "is_restored", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 4, name: "hostname_exemptions", repeated: true, kind: Kind::Message(&TABLE_630), wire: Wire::Bytes },
-    Field { number: 5, name: "are_hostnames_checked", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-],
-};
-impl Message for crate::ext::v1::Handover {
-    const FULL_NAME: &'static str = "mesos.ext.v1.Handover";
-    fn table() -> &'static Table { &TABLE_631 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_632: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::RegistryHandover>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 50006, name: "handover", repeated: false, kind: Kind::Message(&TABLE_631), wire: Wire::Bytes },
-],
-};
-impl Message for crate::ext::v1::RegistryHandover {
-    const FULL_NAME: &'static str = "mesos.ext.v1.RegistryHandover";
-    fn table() -> &'static Table { &TABLE_632 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_633: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::StorageCall>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 3199, any: |number| crate::ext::v1::storage_call::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "provider", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "create_volume", repeated: false, kind: Kind::Message(&TABLE_634), wire: Wire::Bytes },
-    Field { number: 4, name: "grow_volume", repeated: false, kind: Kind::Message(&TABLE_635), wire: Wire::Bytes },
-    Field { number: 5, name: "destroy_volume", repeated: false, kind: Kind::Message(&TABLE_636), wire: Wire::Bytes },
-    Field { number: 6, name: "create_snapshot", repeated: false, kind: Kind::Message(&TABLE_637), wire: Wire::Bytes },
-    Field { number: 7, name: "destroy_snapshot", repeated: false, kind: Kind::Message(&TABLE_638), wire: Wire::Bytes },
-    Field { number: 8, name: "release_owner", repeated: false, kind: Kind::Message(&TABLE_639), wire: Wire::Bytes },
-],
-};
-impl Message for crate::ext::v1::StorageCall {
-    const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall";
     fn table() -> &'static Table { &TABLE_633 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
@@ -11415,6 +11412,65 @@ impl Message for crate::ext::v1::StorageCall {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_634: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::Handover>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "master_id", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 2, name: "unconfirmed_destroys", repeated: true, kind: Kind::Message(&TABLE_631), wire: Wire::Bytes },
+    Field { number: 3, name: "is_restored", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+    Field { number: 4, name: "hostname_exemptions", repeated: true, kind: Kind::Message(&TABLE_633), wire: Wire::Bytes },
+    Field { number: 5, name: "are_hostnames_checked", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+],
+};
+impl Message for crate::ext::v1::Handover {
+    const FULL_NAME: &'static str = "mesos.ext.v1.Handover";
+    fn table() -> &'static Table { &TABLE_634 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_635: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::RegistryHandover>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 50006, name: "handover", repeated: false, kind: Kind::Message(&TABLE_634), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::RegistryHandover {
+    const FULL_NAME: &'static str = "mesos.ext.v1.RegistryHandover";
+    fn table() -> &'static Table { &TABLE_635 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_636: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::StorageCall>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 3199, any: |number| crate::ext::v1::storage_call::Type::try_from(number).is_ok() }), wire: Wire::Varint },
+    Field { number: 2, name: "provider", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 3, name: "create_volume", repeated: false, kind: Kind::Message(&TABLE_637), wire: Wire::Bytes },
+    Field { number: 4, name: "grow_volume", repeated: false, kind: Kind::Message(&TABLE_638), wire: Wire::Bytes },
+    Field { number: 5, name: "destroy_volume", repeated: false, kind: Kind::Message(&TABLE_639), wire: Wire::Bytes },
+    Field { number: 6, name: "create_snapshot", repeated: false, kind: Kind::Message(&TABLE_640), wire: Wire::Bytes },
+    Field { number: 7, name: "destroy_snapshot", repeated: false, kind: Kind::Message(&TABLE_641), wire: Wire::Bytes },
+    Field { number: 8, name: "release_owner", repeated: false, kind: Kind::Message(&TABLE_642), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::StorageCall {
+    const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall";
+    fn table() -> &'static Table { &TABLE_636 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_637: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::storage_call::CreateVolume>(),
     required: 15,
     only_plain: true,
@@ -11428,13 +11484,13 @@ static TABLE_634: Table = Table {
 };
 impl Message for crate::ext::v1::storage_call::CreateVolume {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall.CreateVolume";
-    fn table() -> &'static Table { &TABLE_634 }
+    fn table() -> &'static Table { &TABLE_637 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_635: Table = Table {
+static TABLE_638: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::storage_call::GrowVolume>(),
     required: 3,
     only_plain: true,
@@ -11445,13 +11501,13 @@ static TABLE_635: Table = Table {
 };
 impl Message for crate::ext::v1::storage_call::GrowVolume {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall.GrowVolume";
-    fn table() -> &'static Table { &TABLE_635 }
+    fn table() -> &'static Table { &TABLE_638 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_636: Table = Table {
+static TABLE_639: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::storage_call::DestroyVolume>(),
     required: 1,
     only_plain: true,
@@ -11461,13 +11517,13 @@ static TABLE_636: Table = Table {
 };
 impl Message for crate::ext::v1::storage_call::DestroyVolume {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall.DestroyVolume";
-    fn table() -> &'static Table { &TABLE_636 }
+    fn table() -> &'static Table { &TABLE_639 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_637: Table = Table {
+static TABLE_640: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::storage_call::CreateSnapshot>(),
     required: 3,
     only_plain: true,
@@ -11478,13 +11534,13 @@ static TABLE_637: Table = Table {
 };
 impl Message for crate::ext::v1::storage_call::CreateSnapshot {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall.CreateSnapshot";
-    fn table() -> &'static Table { &TABLE_637 }
+    fn table() -> &'static Table { &TABLE_640 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_638: Table = Table {
+static TABLE_641: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::storage_call::DestroySnapshot>(),
     required: 1,
     only_plain: true,
@@ -11494,13 +11550,13 @@ static TABLE_638: Table = Table {
 };
 impl Message for crate::ext::v1::storage_call::DestroySnapshot {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall.DestroySnapshot";
-    fn table() -> &'static Table { &TABLE_638 }
+    fn table() -> &'static Table { &TABLE_641 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_639: Table = Table {
+static TABLE_642: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::storage_call::ReleaseOwner>(),
     required: 1,
     only_plain: true,
@@ -11510,50 +11566,50 @@ static TABLE_639: Table = Table {
 };
 impl Message for crate::ext::v1::storage_call::ReleaseOwner {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageCall.ReleaseOwner";
-    fn table() -> &'static Table { &TABLE_639 }
+    fn table() -> &'static Table { &TABLE_642 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_640: Table = Table {
+static TABLE_643: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::StorageResponse>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "storage", repeated: false, kind: Kind::Message(&TABLE_641), wire: Wire::Bytes },
-    Field { number: 2, name: "volume", repeated: false, kind: Kind::Message(&TABLE_644), wire: Wire::Bytes },
-    Field { number: 3, name: "snapshot", repeated: false, kind: Kind::Message(&TABLE_646), wire: Wire::Bytes },
-    Field { number: 4, name: "owners", repeated: true, kind: Kind::Message(&TABLE_620), wire: Wire::Bytes },
+    Field { number: 1, name: "storage", repeated: false, kind: Kind::Message(&TABLE_644), wire: Wire::Bytes },
+    Field { number: 2, name: "volume", repeated: false, kind: Kind::Message(&TABLE_647), wire: Wire::Bytes },
+    Field { number: 3, name: "snapshot", repeated: false, kind: Kind::Message(&TABLE_649), wire: Wire::Bytes },
+    Field { number: 4, name: "owners", repeated: true, kind: Kind::Message(&TABLE_623), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::StorageResponse {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageResponse";
-    fn table() -> &'static Table { &TABLE_640 }
+    fn table() -> &'static Table { &TABLE_643 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_641: Table = Table {
+static TABLE_644: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::AgentStorage>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "providers", repeated: true, kind: Kind::Message(&TABLE_642), wire: Wire::Bytes },
-    Field { number: 2, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_644), wire: Wire::Bytes },
-    Field { number: 3, name: "external_plugins", repeated: true, kind: Kind::Message(&TABLE_642), wire: Wire::Bytes },
+    Field { number: 1, name: "providers", repeated: true, kind: Kind::Message(&TABLE_645), wire: Wire::Bytes },
+    Field { number: 2, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_647), wire: Wire::Bytes },
+    Field { number: 3, name: "external_plugins", repeated: true, kind: Kind::Message(&TABLE_645), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::AgentStorage {
     const FULL_NAME: &'static str = "mesos.ext.v1.AgentStorage";
-    fn table() -> &'static Table { &TABLE_641 }
+    fn table() -> &'static Table { &TABLE_644 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_642: Table = Table {
+static TABLE_645: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::StorageProvider>(),
     required: 1,
     only_plain: false,
@@ -11565,40 +11621,40 @@ static TABLE_642: Table = Table {
     Field { number: 5, name: "plugin_version", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 6, name: "can_grow", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 7, name: "can_snapshot", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 8, name: "pools", repeated: true, kind: Kind::Message(&TABLE_643), wire: Wire::Bytes },
-    Field { number: 9, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_644), wire: Wire::Bytes },
-    Field { number: 10, name: "snapshots", repeated: true, kind: Kind::Message(&TABLE_646), wire: Wire::Bytes },
-    Field { number: 11, name: "last_error", repeated: false, kind: Kind::Message(&TABLE_647), wire: Wire::Bytes },
+    Field { number: 8, name: "pools", repeated: true, kind: Kind::Message(&TABLE_646), wire: Wire::Bytes },
+    Field { number: 9, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_647), wire: Wire::Bytes },
+    Field { number: 10, name: "snapshots", repeated: true, kind: Kind::Message(&TABLE_649), wire: Wire::Bytes },
+    Field { number: 11, name: "last_error", repeated: false, kind: Kind::Message(&TABLE_650), wire: Wire::Bytes },
     Field { number: 12, name: "notes", repeated: true, kind: Kind::Plain, wire: Wire::Text },
 ],
 };
 impl Message for crate::ext::v1::StorageProvider {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageProvider";
-    fn table() -> &'static Table { &TABLE_642 }
+    fn table() -> &'static Table { &TABLE_645 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_643: Table = Table {
+static TABLE_646: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::StoragePool>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "profile", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 2, name: "available_bytes", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 3, name: "last_error", repeated: false, kind: Kind::Message(&TABLE_647), wire: Wire::Bytes },
+    Field { number: 3, name: "last_error", repeated: false, kind: Kind::Message(&TABLE_650), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::StoragePool {
     const FULL_NAME: &'static str = "mesos.ext.v1.StoragePool";
-    fn table() -> &'static Table { &TABLE_643 }
+    fn table() -> &'static Table { &TABLE_646 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_644: Table = Table {
+static TABLE_647: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::StorageVolume>(),
     required: 0,
     only_plain: false,
@@ -11610,20 +11666,20 @@ static TABLE_644: Table = Table {
     Field { number: 5, name: "role", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 6, name: "bytes", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 7, name: "principal", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 8, name: "users", repeated: true, kind: Kind::Message(&TABLE_645), wire: Wire::Bytes },
+    Field { number: 8, name: "users", repeated: true, kind: Kind::Message(&TABLE_648), wire: Wire::Bytes },
     Field { number: 9, name: "busy", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 10, name: "last_error", repeated: false, kind: Kind::Message(&TABLE_647), wire: Wire::Bytes },
+    Field { number: 10, name: "last_error", repeated: false, kind: Kind::Message(&TABLE_650), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::StorageVolume {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageVolume";
-    fn table() -> &'static Table { &TABLE_644 }
+    fn table() -> &'static Table { &TABLE_647 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_645: Table = Table {
+static TABLE_648: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::storage_volume::User>(),
     required: 0,
     only_plain: false,
@@ -11636,32 +11692,32 @@ static TABLE_645: Table = Table {
 };
 impl Message for crate::ext::v1::storage_volume::User {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageVolume.User";
-    fn table() -> &'static Table { &TABLE_645 }
+    fn table() -> &'static Table { &TABLE_648 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_646: Table = Table {
+static TABLE_649: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::VolumeSnapshot>(),
     required: 3,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 2, name: "id", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "source", repeated: false, kind: Kind::Message(&TABLE_644), wire: Wire::Bytes },
+    Field { number: 3, name: "source", repeated: false, kind: Kind::Message(&TABLE_647), wire: Wire::Bytes },
     Field { number: 4, name: "created_secs", repeated: false, kind: Kind::Plain, wire: Wire::Fixed64 },
 ],
 };
 impl Message for crate::ext::v1::VolumeSnapshot {
     const FULL_NAME: &'static str = "mesos.ext.v1.VolumeSnapshot";
-    fn table() -> &'static Table { &TABLE_646 }
+    fn table() -> &'static Table { &TABLE_649 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_647: Table = Table {
+static TABLE_650: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::StorageError>(),
     required: 1,
     only_plain: true,
@@ -11672,63 +11728,6 @@ static TABLE_647: Table = Table {
 };
 impl Message for crate::ext::v1::StorageError {
     const FULL_NAME: &'static str = "mesos.ext.v1.StorageError";
-    fn table() -> &'static Table { &TABLE_647 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_648: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::StorageProviderExtension>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 50001, name: "requests", repeated: true, kind: Kind::Message(&TABLE_649), wire: Wire::Bytes },
-    Field { number: 50002, name: "snapshots", repeated: true, kind: Kind::Message(&TABLE_646), wire: Wire::Bytes },
-],
-};
-impl Message for crate::ext::v1::StorageProviderExtension {
-    const FULL_NAME: &'static str = "mesos.ext.v1.StorageProviderExtension";
-    fn table() -> &'static Table { &TABLE_648 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_649: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::storage_provider_extension::Request>(),
-    required: 3,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "uuid", repeated: false, kind: Kind::Message(&TABLE_93), wire: Wire::Bytes },
-    Field { number: 2, name: "call", repeated: false, kind: Kind::Message(&TABLE_633), wire: Wire::Bytes },
-    Field { number: 3, name: "principal", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 4, name: "held", repeated: true, kind: Kind::Message(&TABLE_49), wire: Wire::Bytes },
-],
-};
-impl Message for crate::ext::v1::storage_provider_extension::Request {
-    const FULL_NAME: &'static str = "mesos.ext.v1.StorageProviderExtension.Request";
-    fn table() -> &'static Table { &TABLE_649 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_650: Table = Table {
-    size: ::core::mem::size_of::<crate::ext::v1::CsiPluginConfig>(),
-    required: 1,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "type", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 2, name: "name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "containers", repeated: true, kind: Kind::Message(&TABLE_38), wire: Wire::Bytes },
-    Field { number: 4, name: "endpoints", repeated: true, kind: Kind::Message(&TABLE_651), wire: Wire::Bytes },
-    Field { number: 5, name: "target_path_root", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 6, name: "target_path_exists", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-],
-};
-impl Message for crate::ext::v1::CsiPluginConfig {
-    const FULL_NAME: &'static str = "mesos.ext.v1.CsiPluginConfig";
     fn table() -> &'static Table { &TABLE_650 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
@@ -11736,6 +11735,63 @@ impl Message for crate::ext::v1::CsiPluginConfig {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_651: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::StorageProviderExtension>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 50001, name: "requests", repeated: true, kind: Kind::Message(&TABLE_652), wire: Wire::Bytes },
+    Field { number: 50002, name: "snapshots", repeated: true, kind: Kind::Message(&TABLE_649), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::StorageProviderExtension {
+    const FULL_NAME: &'static str = "mesos.ext.v1.StorageProviderExtension";
+    fn table() -> &'static Table { &TABLE_651 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_652: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::storage_provider_extension::Request>(),
+    required: 3,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "uuid", repeated: false, kind: Kind::Message(&TABLE_93), wire: Wire::Bytes },
+    Field { number: 2, name: "call", repeated: false, kind: Kind::Message(&TABLE_636), wire: Wire::Bytes },
+    Field { number: 3, name: "principal", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 4, name: "held", repeated: true, kind: Kind::Message(&TABLE_49), wire: Wire::Bytes },
+],
+};
+impl Message for crate::ext::v1::storage_provider_extension::Request {
+    const FULL_NAME: &'static str = "mesos.ext.v1.StorageProviderExtension.Request";
+    fn table() -> &'static Table { &TABLE_652 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_653: Table = Table {
+    size: ::core::mem::size_of::<crate::ext::v1::CsiPluginConfig>(),
+    required: 1,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "type", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 2, name: "name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 3, name: "containers", repeated: true, kind: Kind::Message(&TABLE_38), wire: Wire::Bytes },
+    Field { number: 4, name: "endpoints", repeated: true, kind: Kind::Message(&TABLE_654), wire: Wire::Bytes },
+    Field { number: 5, name: "target_path_root", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 6, name: "target_path_exists", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
+],
+};
+impl Message for crate::ext::v1::CsiPluginConfig {
+    const FULL_NAME: &'static str = "mesos.ext.v1.CsiPluginConfig";
+    fn table() -> &'static Table { &TABLE_653 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_654: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::csi_plugin_config::Endpoint>(),
     required: 3,
     only_plain: false,
@@ -11746,47 +11802,47 @@ static TABLE_651: Table = Table {
 };
 impl Message for crate::ext::v1::csi_plugin_config::Endpoint {
     const FULL_NAME: &'static str = "mesos.ext.v1.CsiPluginConfig.Endpoint";
-    fn table() -> &'static Table { &TABLE_651 }
+    fn table() -> &'static Table { &TABLE_654 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_652: Table = Table {
+static TABLE_655: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::ExternalVolumes>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_653), wire: Wire::Bytes },
+    Field { number: 1, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_656), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::ExternalVolumes {
     const FULL_NAME: &'static str = "mesos.ext.v1.ExternalVolumes";
-    fn table() -> &'static Table { &TABLE_652 }
+    fn table() -> &'static Table { &TABLE_655 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_653: Table = Table {
+static TABLE_656: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::external_volumes::Volume>(),
     required: 1,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "claim", repeated: false, kind: Kind::Message(&TABLE_619), wire: Wire::Bytes },
+    Field { number: 1, name: "claim", repeated: false, kind: Kind::Message(&TABLE_622), wire: Wire::Bytes },
     Field { number: 2, name: "containers", repeated: true, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 3, name: "read_only", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
 ],
 };
 impl Message for crate::ext::v1::external_volumes::Volume {
     const FULL_NAME: &'static str = "mesos.ext.v1.ExternalVolumes.Volume";
-    fn table() -> &'static Table { &TABLE_653 }
+    fn table() -> &'static Table { &TABLE_656 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_654: Table = Table {
+static TABLE_657: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::FrameworkOwner>(),
     required: 3,
     only_plain: false,
@@ -11797,13 +11853,13 @@ static TABLE_654: Table = Table {
 };
 impl Message for crate::ext::v1::FrameworkOwner {
     const FULL_NAME: &'static str = "mesos.ext.v1.FrameworkOwner";
-    fn table() -> &'static Table { &TABLE_654 }
+    fn table() -> &'static Table { &TABLE_657 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_655: Table = Table {
+static TABLE_658: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::SecretInfo>(),
     required: 3,
     only_plain: false,
@@ -11816,47 +11872,47 @@ static TABLE_655: Table = Table {
 };
 impl Message for crate::ext::v1::SecretInfo {
     const FULL_NAME: &'static str = "mesos.ext.v1.SecretInfo";
-    fn table() -> &'static Table { &TABLE_655 }
+    fn table() -> &'static Table { &TABLE_658 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_656: Table = Table {
+static TABLE_659: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::StoredSecret>(),
     required: 3,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "info", repeated: false, kind: Kind::Message(&TABLE_655), wire: Wire::Bytes },
+    Field { number: 1, name: "info", repeated: false, kind: Kind::Message(&TABLE_658), wire: Wire::Bytes },
     Field { number: 2, name: "encrypted", repeated: false, kind: Kind::Plain, wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::StoredSecret {
     const FULL_NAME: &'static str = "mesos.ext.v1.StoredSecret";
-    fn table() -> &'static Table { &TABLE_656 }
+    fn table() -> &'static Table { &TABLE_659 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_657: Table = Table {
+static TABLE_660: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::RegistryTenants>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 50004, name: "framework_owners", repeated: true, kind: Kind::Message(&TABLE_654), wire: Wire::Bytes },
-    Field { number: 50005, name: "secrets", repeated: true, kind: Kind::Message(&TABLE_656), wire: Wire::Bytes },
+    Field { number: 50004, name: "framework_owners", repeated: true, kind: Kind::Message(&TABLE_657), wire: Wire::Bytes },
+    Field { number: 50005, name: "secrets", repeated: true, kind: Kind::Message(&TABLE_659), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::RegistryTenants {
     const FULL_NAME: &'static str = "mesos.ext.v1.RegistryTenants";
-    fn table() -> &'static Table { &TABLE_657 }
+    fn table() -> &'static Table { &TABLE_660 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_658: Table = Table {
+static TABLE_661: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::SecretCall>(),
     required: 0,
     only_plain: false,
@@ -11869,29 +11925,29 @@ static TABLE_658: Table = Table {
 };
 impl Message for crate::ext::v1::SecretCall {
     const FULL_NAME: &'static str = "mesos.ext.v1.SecretCall";
-    fn table() -> &'static Table { &TABLE_658 }
+    fn table() -> &'static Table { &TABLE_661 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_659: Table = Table {
+static TABLE_662: Table = Table {
     size: ::core::mem::size_of::<crate::ext::v1::SecretResponse>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "secrets", repeated: true, kind: Kind::Message(&TABLE_655), wire: Wire::Bytes },
+    Field { number: 1, name: "secrets", repeated: true, kind: Kind::Message(&TABLE_658), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::ext::v1::SecretResponse {
     const FULL_NAME: &'static str = "mesos.ext.v1.SecretResponse";
-    fn table() -> &'static Table { &TABLE_659 }
+    fn table() -> &'static Table { &TABLE_662 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_660: Table = Table {
+static TABLE_663: Table = Table {
     size: ::core::mem::size_of::<crate::v0::DockerTaskExecutorPrepareInfo>(),
     required: 0,
     only_plain: false,
@@ -11902,13 +11958,13 @@ static TABLE_660: Table = Table {
 };
 impl Message for crate::v0::DockerTaskExecutorPrepareInfo {
     const FULL_NAME: &'static str = "mesos.DockerTaskExecutorPrepareInfo";
-    fn table() -> &'static Table { &TABLE_660 }
+    fn table() -> &'static Table { &TABLE_663 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_661: Table = Table {
+static TABLE_664: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AuthenticateMessage>(),
     required: 1,
     only_plain: true,
@@ -11918,14 +11974,14 @@ static TABLE_661: Table = Table {
 };
 impl Message for crate::internal::AuthenticateMessage {
     const FULL_NAME: &'static str = "mesos.internal.AuthenticateMessage";
-    fn table() -> &'static Table { &TABLE_661 }
+    fn table() -> &'static Table { &TABLE_664 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AuthenticateMessage);
-static TABLE_662: Table = Table {
+static TABLE_665: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AuthenticationMechanismsMessage>(),
     required: 0,
     only_plain: true,
@@ -11935,14 +11991,14 @@ static TABLE_662: Table = Table {
 };
 impl Message for crate::internal::AuthenticationMechanismsMessage {
     const FULL_NAME: &'static str = "mesos.internal.AuthenticationMechanismsMessage";
-    fn table() -> &'static Table { &TABLE_662 }
+    fn table() -> &'static Table { &TABLE_665 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AuthenticationMechanismsMessage);
-static TABLE_663: Table = Table {
+static TABLE_666: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AuthenticationStartMessage>(),
     required: 1,
     only_plain: true,
@@ -11953,14 +12009,14 @@ static TABLE_663: Table = Table {
 };
 impl Message for crate::internal::AuthenticationStartMessage {
     const FULL_NAME: &'static str = "mesos.internal.AuthenticationStartMessage";
-    fn table() -> &'static Table { &TABLE_663 }
+    fn table() -> &'static Table { &TABLE_666 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AuthenticationStartMessage);
-static TABLE_664: Table = Table {
+static TABLE_667: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AuthenticationStepMessage>(),
     required: 1,
     only_plain: true,
@@ -11970,14 +12026,14 @@ static TABLE_664: Table = Table {
 };
 impl Message for crate::internal::AuthenticationStepMessage {
     const FULL_NAME: &'static str = "mesos.internal.AuthenticationStepMessage";
-    fn table() -> &'static Table { &TABLE_664 }
+    fn table() -> &'static Table { &TABLE_667 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AuthenticationStepMessage);
-static TABLE_665: Table = Table {
+static TABLE_668: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AuthenticationCompletedMessage>(),
     required: 0,
     only_plain: true,
@@ -11986,14 +12042,14 @@ static TABLE_665: Table = Table {
 };
 impl Message for crate::internal::AuthenticationCompletedMessage {
     const FULL_NAME: &'static str = "mesos.internal.AuthenticationCompletedMessage";
-    fn table() -> &'static Table { &TABLE_665 }
+    fn table() -> &'static Table { &TABLE_668 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AuthenticationCompletedMessage);
-static TABLE_666: Table = Table {
+static TABLE_669: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AuthenticationFailedMessage>(),
     required: 0,
     only_plain: true,
@@ -12002,14 +12058,14 @@ static TABLE_666: Table = Table {
 };
 impl Message for crate::internal::AuthenticationFailedMessage {
     const FULL_NAME: &'static str = "mesos.internal.AuthenticationFailedMessage";
-    fn table() -> &'static Table { &TABLE_666 }
+    fn table() -> &'static Table { &TABLE_669 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AuthenticationFailedMessage);
-static TABLE_667: Table = Table {
+static TABLE_670: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AuthenticationErrorMessage>(),
     required: 0,
     only_plain: true,
@@ -12019,14 +12075,14 @@ static TABLE_667: Table = Table {
 };
 impl Message for crate::internal::AuthenticationErrorMessage {
     const FULL_NAME: &'static str = "mesos.internal.AuthenticationErrorMessage";
-    fn table() -> &'static Table { &TABLE_667 }
+    fn table() -> &'static Table { &TABLE_670 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AuthenticationErrorMessage);
-static TABLE_668: Table = Table {
+static TABLE_671: Table = Table {
     size: ::core::mem::size_of::<crate::internal::slave::cni::spec::Route>(),
     required: 1,
     only_plain: true,
@@ -12037,13 +12093,13 @@ static TABLE_668: Table = Table {
 };
 impl Message for crate::internal::slave::cni::spec::Route {
     const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.Route";
-    fn table() -> &'static Table { &TABLE_668 }
+    fn table() -> &'static Table { &TABLE_671 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_669: Table = Table {
+static TABLE_672: Table = Table {
     size: ::core::mem::size_of::<crate::internal::slave::cni::spec::Dns>(),
     required: 0,
     only_plain: true,
@@ -12056,60 +12112,6 @@ static TABLE_669: Table = Table {
 };
 impl Message for crate::internal::slave::cni::spec::Dns {
     const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.DNS";
-    fn table() -> &'static Table { &TABLE_669 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_670: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::IpConfig>(),
-    required: 1,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "ip", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 2, name: "gateway", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "routes", repeated: true, kind: Kind::Message(&TABLE_668), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::slave::cni::spec::IpConfig {
-    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.IPConfig";
-    fn table() -> &'static Table { &TABLE_670 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_671: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::NetworkConfig>(),
-    required: 3,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 2, name: "type", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "ipam", repeated: false, kind: Kind::Message(&TABLE_672), wire: Wire::Bytes },
-    Field { number: 4, name: "dns", repeated: false, kind: Kind::Message(&TABLE_669), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::slave::cni::spec::NetworkConfig {
-    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.NetworkConfig";
-    fn table() -> &'static Table { &TABLE_671 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_672: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::network_config::Ipam>(),
-    required: 1,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "type", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 2, name: "routes", repeated: true, kind: Kind::Message(&TABLE_668), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::slave::cni::spec::network_config::Ipam {
-    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.NetworkConfig.IPAM";
     fn table() -> &'static Table { &TABLE_672 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
@@ -12117,17 +12119,17 @@ impl Message for crate::internal::slave::cni::spec::network_config::Ipam {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_673: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::NetworkInfo>(),
-    required: 0,
+    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::IpConfig>(),
+    required: 1,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "ip4", repeated: false, kind: Kind::Message(&TABLE_670), wire: Wire::Bytes },
-    Field { number: 2, name: "ip6", repeated: false, kind: Kind::Message(&TABLE_670), wire: Wire::Bytes },
-    Field { number: 3, name: "dns", repeated: false, kind: Kind::Message(&TABLE_669), wire: Wire::Bytes },
+    Field { number: 1, name: "ip", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 2, name: "gateway", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 3, name: "routes", repeated: true, kind: Kind::Message(&TABLE_671), wire: Wire::Bytes },
 ],
 };
-impl Message for crate::internal::slave::cni::spec::NetworkInfo {
-    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.NetworkInfo";
+impl Message for crate::internal::slave::cni::spec::IpConfig {
+    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.IPConfig";
     fn table() -> &'static Table { &TABLE_673 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
@@ -12135,6 +12137,60 @@ impl Message for crate::internal::slave::cni::spec::NetworkInfo {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_674: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::NetworkConfig>(),
+    required: 3,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 2, name: "type", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 3, name: "ipam", repeated: false, kind: Kind::Message(&TABLE_675), wire: Wire::Bytes },
+    Field { number: 4, name: "dns", repeated: false, kind: Kind::Message(&TABLE_672), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::slave::cni::spec::NetworkConfig {
+    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.NetworkConfig";
+    fn table() -> &'static Table { &TABLE_674 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_675: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::network_config::Ipam>(),
+    required: 1,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "type", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 2, name: "routes", repeated: true, kind: Kind::Message(&TABLE_671), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::slave::cni::spec::network_config::Ipam {
+    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.NetworkConfig.IPAM";
+    fn table() -> &'static Table { &TABLE_675 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_676: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::slave::cni::spec::NetworkInfo>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "ip4", repeated: false, kind: Kind::Message(&TABLE_673), wire: Wire::Bytes },
+    Field { number: 2, name: "ip6", repeated: false, kind: Kind::Message(&TABLE_673), wire: Wire::Bytes },
+    Field { number: 3, name: "dns", repeated: false, kind: Kind::Message(&TABLE_672), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::slave::cni::spec::NetworkInfo {
+    const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.NetworkInfo";
+    fn table() -> &'static Table { &TABLE_676 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_677: Table = Table {
     size: ::core::mem::size_of::<crate::internal::slave::cni::spec::Error>(),
     required: 7,
     only_plain: true,
@@ -12147,30 +12203,30 @@ static TABLE_674: Table = Table {
 };
 impl Message for crate::internal::slave::cni::spec::Error {
     const FULL_NAME: &'static str = "mesos.internal.slave.cni.spec.Error";
-    fn table() -> &'static Table { &TABLE_674 }
+    fn table() -> &'static Table { &TABLE_677 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_675: Table = Table {
+static TABLE_678: Table = Table {
     size: ::core::mem::size_of::<crate::internal::Firewall>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "disabled_endpoints", repeated: false, kind: Kind::Message(&TABLE_676), wire: Wire::Bytes },
+    Field { number: 1, name: "disabled_endpoints", repeated: false, kind: Kind::Message(&TABLE_679), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::Firewall {
     const FULL_NAME: &'static str = "mesos.internal.Firewall";
-    fn table() -> &'static Table { &TABLE_675 }
+    fn table() -> &'static Table { &TABLE_678 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::Firewall);
-static TABLE_676: Table = Table {
+static TABLE_679: Table = Table {
     size: ::core::mem::size_of::<crate::internal::firewall::DisabledEndpointsRule>(),
     required: 0,
     only_plain: true,
@@ -12180,60 +12236,6 @@ static TABLE_676: Table = Table {
 };
 impl Message for crate::internal::firewall::DisabledEndpointsRule {
     const FULL_NAME: &'static str = "mesos.internal.Firewall.DisabledEndpointsRule";
-    fn table() -> &'static Table { &TABLE_676 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_677: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::ContainerDnsInfo>(),
-    required: 0,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "mesos", repeated: true, kind: Kind::Message(&TABLE_678), wire: Wire::Bytes },
-    Field { number: 2, name: "docker", repeated: true, kind: Kind::Message(&TABLE_679), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::ContainerDnsInfo {
-    const FULL_NAME: &'static str = "mesos.internal.ContainerDNSInfo";
-    fn table() -> &'static Table { &TABLE_677 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-wire_message!(crate::internal::ContainerDnsInfo);
-static TABLE_678: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::container_dns_info::MesosInfo>(),
-    required: 4,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "network_mode", repeated: false, kind: Kind::Enum(Numbers { small: 7, any: |number| crate::internal::container_dns_info::mesos_info::NetworkMode::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "network_name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "dns", repeated: false, kind: Kind::Message(&TABLE_669), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::container_dns_info::MesosInfo {
-    const FULL_NAME: &'static str = "mesos.internal.ContainerDNSInfo.MesosInfo";
-    fn table() -> &'static Table { &TABLE_678 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_679: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::container_dns_info::DockerInfo>(),
-    required: 4,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "network_mode", repeated: false, kind: Kind::Enum(Numbers { small: 15, any: |number| crate::internal::container_dns_info::docker_info::NetworkMode::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "network_name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "dns", repeated: false, kind: Kind::Message(&TABLE_680), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::container_dns_info::DockerInfo {
-    const FULL_NAME: &'static str = "mesos.internal.ContainerDNSInfo.DockerInfo";
     fn table() -> &'static Table { &TABLE_679 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
@@ -12241,6 +12243,60 @@ impl Message for crate::internal::container_dns_info::DockerInfo {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_680: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::ContainerDnsInfo>(),
+    required: 0,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "mesos", repeated: true, kind: Kind::Message(&TABLE_681), wire: Wire::Bytes },
+    Field { number: 2, name: "docker", repeated: true, kind: Kind::Message(&TABLE_682), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::ContainerDnsInfo {
+    const FULL_NAME: &'static str = "mesos.internal.ContainerDNSInfo";
+    fn table() -> &'static Table { &TABLE_680 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+wire_message!(crate::internal::ContainerDnsInfo);
+static TABLE_681: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::container_dns_info::MesosInfo>(),
+    required: 4,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "network_mode", repeated: false, kind: Kind::Enum(Numbers { small: 7, any: |number| crate::internal::container_dns_info::mesos_info::NetworkMode::try_from(number).is_ok() }), wire: Wire::Varint },
+    Field { number: 2, name: "network_name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 3, name: "dns", repeated: false, kind: Kind::Message(&TABLE_672), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::container_dns_info::MesosInfo {
+    const FULL_NAME: &'static str = "mesos.internal.ContainerDNSInfo.MesosInfo";
+    fn table() -> &'static Table { &TABLE_681 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_682: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::container_dns_info::DockerInfo>(),
+    required: 4,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "network_mode", repeated: false, kind: Kind::Enum(Numbers { small: 15, any: |number| crate::internal::container_dns_info::docker_info::NetworkMode::try_from(number).is_ok() }), wire: Wire::Varint },
+    Field { number: 2, name: "network_name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
+    Field { number: 3, name: "dns", repeated: false, kind: Kind::Message(&TABLE_683), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::container_dns_info::DockerInfo {
+    const FULL_NAME: &'static str = "mesos.internal.ContainerDNSInfo.DockerInfo";
+    fn table() -> &'static Table { &TABLE_682 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_683: Table = Table {
     size: ::core::mem::size_of::<crate::internal::container_dns_info::docker_info::Dns>(),
     required: 0,
     only_plain: true,
@@ -12252,13 +12308,13 @@ static TABLE_680: Table = Table {
 };
 impl Message for crate::internal::container_dns_info::docker_info::Dns {
     const FULL_NAME: &'static str = "mesos.internal.ContainerDNSInfo.DockerInfo.DNS";
-    fn table() -> &'static Table { &TABLE_680 }
+    fn table() -> &'static Table { &TABLE_683 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_681: Table = Table {
+static TABLE_684: Table = Table {
     size: ::core::mem::size_of::<crate::internal::SlaveCapabilities>(),
     required: 0,
     only_plain: false,
@@ -12268,14 +12324,14 @@ static TABLE_681: Table = Table {
 };
 impl Message for crate::internal::SlaveCapabilities {
     const FULL_NAME: &'static str = "mesos.internal.SlaveCapabilities";
-    fn table() -> &'static Table { &TABLE_681 }
+    fn table() -> &'static Table { &TABLE_684 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::SlaveCapabilities);
-static TABLE_682: Table = Table {
+static TABLE_685: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ImageGcConfig>(),
     required: 3,
     only_plain: false,
@@ -12287,14 +12343,14 @@ static TABLE_682: Table = Table {
 };
 impl Message for crate::internal::ImageGcConfig {
     const FULL_NAME: &'static str = "mesos.internal.ImageGcConfig";
-    fn table() -> &'static Table { &TABLE_682 }
+    fn table() -> &'static Table { &TABLE_685 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ImageGcConfig);
-static TABLE_683: Table = Table {
+static TABLE_686: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::Promise>(),
     required: 1,
     only_plain: true,
@@ -12304,14 +12360,14 @@ static TABLE_683: Table = Table {
 };
 impl Message for crate::internal::log::Promise {
     const FULL_NAME: &'static str = "mesos.internal.log.Promise";
-    fn table() -> &'static Table { &TABLE_683 }
+    fn table() -> &'static Table { &TABLE_686 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::Promise);
-static TABLE_684: Table = Table {
+static TABLE_687: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::Action>(),
     required: 3,
     only_plain: false,
@@ -12321,21 +12377,21 @@ static TABLE_684: Table = Table {
     Field { number: 3, name: "performed", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 4, name: "learned", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 5, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 14, any: |number| crate::internal::log::action::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 6, name: "nop", repeated: false, kind: Kind::Message(&TABLE_685), wire: Wire::Bytes },
-    Field { number: 7, name: "append", repeated: false, kind: Kind::Message(&TABLE_686), wire: Wire::Bytes },
-    Field { number: 8, name: "truncate", repeated: false, kind: Kind::Message(&TABLE_687), wire: Wire::Bytes },
+    Field { number: 6, name: "nop", repeated: false, kind: Kind::Message(&TABLE_688), wire: Wire::Bytes },
+    Field { number: 7, name: "append", repeated: false, kind: Kind::Message(&TABLE_689), wire: Wire::Bytes },
+    Field { number: 8, name: "truncate", repeated: false, kind: Kind::Message(&TABLE_690), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::log::Action {
     const FULL_NAME: &'static str = "mesos.internal.log.Action";
-    fn table() -> &'static Table { &TABLE_684 }
+    fn table() -> &'static Table { &TABLE_687 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::Action);
-static TABLE_685: Table = Table {
+static TABLE_688: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::action::Nop>(),
     required: 0,
     only_plain: true,
@@ -12345,13 +12401,13 @@ static TABLE_685: Table = Table {
 };
 impl Message for crate::internal::log::action::Nop {
     const FULL_NAME: &'static str = "mesos.internal.log.Action.Nop";
-    fn table() -> &'static Table { &TABLE_685 }
+    fn table() -> &'static Table { &TABLE_688 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_686: Table = Table {
+static TABLE_689: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::action::Append>(),
     required: 1,
     only_plain: true,
@@ -12362,13 +12418,13 @@ static TABLE_686: Table = Table {
 };
 impl Message for crate::internal::log::action::Append {
     const FULL_NAME: &'static str = "mesos.internal.log.Action.Append";
-    fn table() -> &'static Table { &TABLE_686 }
+    fn table() -> &'static Table { &TABLE_689 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_687: Table = Table {
+static TABLE_690: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::action::Truncate>(),
     required: 1,
     only_plain: true,
@@ -12378,13 +12434,13 @@ static TABLE_687: Table = Table {
 };
 impl Message for crate::internal::log::action::Truncate {
     const FULL_NAME: &'static str = "mesos.internal.log.Action.Truncate";
-    fn table() -> &'static Table { &TABLE_687 }
+    fn table() -> &'static Table { &TABLE_690 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_688: Table = Table {
+static TABLE_691: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::Metadata>(),
     required: 3,
     only_plain: false,
@@ -12395,34 +12451,34 @@ static TABLE_688: Table = Table {
 };
 impl Message for crate::internal::log::Metadata {
     const FULL_NAME: &'static str = "mesos.internal.log.Metadata";
-    fn table() -> &'static Table { &TABLE_688 }
+    fn table() -> &'static Table { &TABLE_691 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::Metadata);
-static TABLE_689: Table = Table {
+static TABLE_692: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::Record>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 14, any: |number| crate::internal::log::record::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "promise", repeated: false, kind: Kind::Message(&TABLE_683), wire: Wire::Bytes },
-    Field { number: 3, name: "action", repeated: false, kind: Kind::Message(&TABLE_684), wire: Wire::Bytes },
-    Field { number: 4, name: "metadata", repeated: false, kind: Kind::Message(&TABLE_688), wire: Wire::Bytes },
+    Field { number: 2, name: "promise", repeated: false, kind: Kind::Message(&TABLE_686), wire: Wire::Bytes },
+    Field { number: 3, name: "action", repeated: false, kind: Kind::Message(&TABLE_687), wire: Wire::Bytes },
+    Field { number: 4, name: "metadata", repeated: false, kind: Kind::Message(&TABLE_691), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::log::Record {
     const FULL_NAME: &'static str = "mesos.internal.log.Record";
-    fn table() -> &'static Table { &TABLE_689 }
+    fn table() -> &'static Table { &TABLE_692 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::Record);
-static TABLE_690: Table = Table {
+static TABLE_693: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::PromiseRequest>(),
     required: 1,
     only_plain: true,
@@ -12433,35 +12489,35 @@ static TABLE_690: Table = Table {
 };
 impl Message for crate::internal::log::PromiseRequest {
     const FULL_NAME: &'static str = "mesos.internal.log.PromiseRequest";
-    fn table() -> &'static Table { &TABLE_690 }
+    fn table() -> &'static Table { &TABLE_693 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::PromiseRequest);
-static TABLE_691: Table = Table {
+static TABLE_694: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::PromiseResponse>(),
     required: 3,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "okay", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 2, name: "proposal", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 3, name: "action", repeated: false, kind: Kind::Message(&TABLE_684), wire: Wire::Bytes },
+    Field { number: 3, name: "action", repeated: false, kind: Kind::Message(&TABLE_687), wire: Wire::Bytes },
     Field { number: 4, name: "position", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 5, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 14, any: |number| crate::internal::log::promise_response::Type::try_from(number).is_ok() }), wire: Wire::Varint },
 ],
 };
 impl Message for crate::internal::log::PromiseResponse {
     const FULL_NAME: &'static str = "mesos.internal.log.PromiseResponse";
-    fn table() -> &'static Table { &TABLE_691 }
+    fn table() -> &'static Table { &TABLE_694 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::PromiseResponse);
-static TABLE_692: Table = Table {
+static TABLE_695: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::WriteRequest>(),
     required: 11,
     only_plain: false,
@@ -12470,21 +12526,21 @@ static TABLE_692: Table = Table {
     Field { number: 2, name: "position", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 3, name: "learned", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
     Field { number: 4, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 14, any: |number| crate::internal::log::action::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 5, name: "nop", repeated: false, kind: Kind::Message(&TABLE_685), wire: Wire::Bytes },
-    Field { number: 6, name: "append", repeated: false, kind: Kind::Message(&TABLE_686), wire: Wire::Bytes },
-    Field { number: 7, name: "truncate", repeated: false, kind: Kind::Message(&TABLE_687), wire: Wire::Bytes },
+    Field { number: 5, name: "nop", repeated: false, kind: Kind::Message(&TABLE_688), wire: Wire::Bytes },
+    Field { number: 6, name: "append", repeated: false, kind: Kind::Message(&TABLE_689), wire: Wire::Bytes },
+    Field { number: 7, name: "truncate", repeated: false, kind: Kind::Message(&TABLE_690), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::log::WriteRequest {
     const FULL_NAME: &'static str = "mesos.internal.log.WriteRequest";
-    fn table() -> &'static Table { &TABLE_692 }
+    fn table() -> &'static Table { &TABLE_695 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::WriteRequest);
-static TABLE_693: Table = Table {
+static TABLE_696: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::WriteResponse>(),
     required: 7,
     only_plain: false,
@@ -12497,31 +12553,31 @@ static TABLE_693: Table = Table {
 };
 impl Message for crate::internal::log::WriteResponse {
     const FULL_NAME: &'static str = "mesos.internal.log.WriteResponse";
-    fn table() -> &'static Table { &TABLE_693 }
+    fn table() -> &'static Table { &TABLE_696 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::WriteResponse);
-static TABLE_694: Table = Table {
+static TABLE_697: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::LearnedMessage>(),
     required: 1,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "action", repeated: false, kind: Kind::Message(&TABLE_684), wire: Wire::Bytes },
+    Field { number: 1, name: "action", repeated: false, kind: Kind::Message(&TABLE_687), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::log::LearnedMessage {
     const FULL_NAME: &'static str = "mesos.internal.log.LearnedMessage";
-    fn table() -> &'static Table { &TABLE_694 }
+    fn table() -> &'static Table { &TABLE_697 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::LearnedMessage);
-static TABLE_695: Table = Table {
+static TABLE_698: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::RecoverRequest>(),
     required: 0,
     only_plain: true,
@@ -12530,14 +12586,14 @@ static TABLE_695: Table = Table {
 };
 impl Message for crate::internal::log::RecoverRequest {
     const FULL_NAME: &'static str = "mesos.internal.log.RecoverRequest";
-    fn table() -> &'static Table { &TABLE_695 }
+    fn table() -> &'static Table { &TABLE_698 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::RecoverRequest);
-static TABLE_696: Table = Table {
+static TABLE_699: Table = Table {
     size: ::core::mem::size_of::<crate::internal::log::RecoverResponse>(),
     required: 1,
     only_plain: false,
@@ -12549,14 +12605,14 @@ static TABLE_696: Table = Table {
 };
 impl Message for crate::internal::log::RecoverResponse {
     const FULL_NAME: &'static str = "mesos.internal.log.RecoverResponse";
-    fn table() -> &'static Table { &TABLE_696 }
+    fn table() -> &'static Table { &TABLE_699 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::log::RecoverResponse);
-static TABLE_697: Table = Table {
+static TABLE_700: Table = Table {
     size: ::core::mem::size_of::<crate::internal::StatusUpdate>(),
     required: 25,
     only_plain: false,
@@ -12572,33 +12628,33 @@ static TABLE_697: Table = Table {
 };
 impl Message for crate::internal::StatusUpdate {
     const FULL_NAME: &'static str = "mesos.internal.StatusUpdate";
-    fn table() -> &'static Table { &TABLE_697 }
+    fn table() -> &'static Table { &TABLE_700 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::StatusUpdate);
-static TABLE_698: Table = Table {
+static TABLE_701: Table = Table {
     size: ::core::mem::size_of::<crate::internal::StatusUpdateRecord>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 3, any: |number| crate::internal::status_update_record::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "update", repeated: false, kind: Kind::Message(&TABLE_697), wire: Wire::Bytes },
+    Field { number: 2, name: "update", repeated: false, kind: Kind::Message(&TABLE_700), wire: Wire::Bytes },
     Field { number: 3, name: "uuid", repeated: false, kind: Kind::Plain, wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::StatusUpdateRecord {
     const FULL_NAME: &'static str = "mesos.internal.StatusUpdateRecord";
-    fn table() -> &'static Table { &TABLE_698 }
+    fn table() -> &'static Table { &TABLE_701 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::StatusUpdateRecord);
-static TABLE_699: Table = Table {
+static TABLE_702: Table = Table {
     size: ::core::mem::size_of::<crate::internal::SubmitSchedulerRequest>(),
     required: 1,
     only_plain: true,
@@ -12608,14 +12664,14 @@ static TABLE_699: Table = Table {
 };
 impl Message for crate::internal::SubmitSchedulerRequest {
     const FULL_NAME: &'static str = "mesos.internal.SubmitSchedulerRequest";
-    fn table() -> &'static Table { &TABLE_699 }
+    fn table() -> &'static Table { &TABLE_702 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::SubmitSchedulerRequest);
-static TABLE_700: Table = Table {
+static TABLE_703: Table = Table {
     size: ::core::mem::size_of::<crate::internal::SubmitSchedulerResponse>(),
     required: 1,
     only_plain: true,
@@ -12625,14 +12681,14 @@ static TABLE_700: Table = Table {
 };
 impl Message for crate::internal::SubmitSchedulerResponse {
     const FULL_NAME: &'static str = "mesos.internal.SubmitSchedulerResponse";
-    fn table() -> &'static Table { &TABLE_700 }
+    fn table() -> &'static Table { &TABLE_703 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::SubmitSchedulerResponse);
-static TABLE_701: Table = Table {
+static TABLE_704: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ExecutorToFrameworkMessage>(),
     required: 15,
     only_plain: false,
@@ -12645,14 +12701,14 @@ static TABLE_701: Table = Table {
 };
 impl Message for crate::internal::ExecutorToFrameworkMessage {
     const FULL_NAME: &'static str = "mesos.internal.ExecutorToFrameworkMessage";
-    fn table() -> &'static Table { &TABLE_701 }
+    fn table() -> &'static Table { &TABLE_704 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ExecutorToFrameworkMessage);
-static TABLE_702: Table = Table {
+static TABLE_705: Table = Table {
     size: ::core::mem::size_of::<crate::internal::FrameworkToExecutorMessage>(),
     required: 15,
     only_plain: false,
@@ -12665,14 +12721,14 @@ static TABLE_702: Table = Table {
 };
 impl Message for crate::internal::FrameworkToExecutorMessage {
     const FULL_NAME: &'static str = "mesos.internal.FrameworkToExecutorMessage";
-    fn table() -> &'static Table { &TABLE_702 }
+    fn table() -> &'static Table { &TABLE_705 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::FrameworkToExecutorMessage);
-static TABLE_703: Table = Table {
+static TABLE_706: Table = Table {
     size: ::core::mem::size_of::<crate::internal::RegisterFrameworkMessage>(),
     required: 1,
     only_plain: false,
@@ -12682,14 +12738,14 @@ static TABLE_703: Table = Table {
 };
 impl Message for crate::internal::RegisterFrameworkMessage {
     const FULL_NAME: &'static str = "mesos.internal.RegisterFrameworkMessage";
-    fn table() -> &'static Table { &TABLE_703 }
+    fn table() -> &'static Table { &TABLE_706 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::RegisterFrameworkMessage);
-static TABLE_704: Table = Table {
+static TABLE_707: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ReregisterFrameworkMessage>(),
     required: 3,
     only_plain: false,
@@ -12700,14 +12756,14 @@ static TABLE_704: Table = Table {
 };
 impl Message for crate::internal::ReregisterFrameworkMessage {
     const FULL_NAME: &'static str = "mesos.internal.ReregisterFrameworkMessage";
-    fn table() -> &'static Table { &TABLE_704 }
+    fn table() -> &'static Table { &TABLE_707 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ReregisterFrameworkMessage);
-static TABLE_705: Table = Table {
+static TABLE_708: Table = Table {
     size: ::core::mem::size_of::<crate::internal::FrameworkRegisteredMessage>(),
     required: 3,
     only_plain: false,
@@ -12718,14 +12774,14 @@ static TABLE_705: Table = Table {
 };
 impl Message for crate::internal::FrameworkRegisteredMessage {
     const FULL_NAME: &'static str = "mesos.internal.FrameworkRegisteredMessage";
-    fn table() -> &'static Table { &TABLE_705 }
+    fn table() -> &'static Table { &TABLE_708 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::FrameworkRegisteredMessage);
-static TABLE_706: Table = Table {
+static TABLE_709: Table = Table {
     size: ::core::mem::size_of::<crate::internal::FrameworkReregisteredMessage>(),
     required: 3,
     only_plain: false,
@@ -12736,14 +12792,14 @@ static TABLE_706: Table = Table {
 };
 impl Message for crate::internal::FrameworkReregisteredMessage {
     const FULL_NAME: &'static str = "mesos.internal.FrameworkReregisteredMessage";
-    fn table() -> &'static Table { &TABLE_706 }
+    fn table() -> &'static Table { &TABLE_709 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::FrameworkReregisteredMessage);
-static TABLE_707: Table = Table {
+static TABLE_710: Table = Table {
     size: ::core::mem::size_of::<crate::internal::UnregisterFrameworkMessage>(),
     required: 1,
     only_plain: false,
@@ -12753,14 +12809,14 @@ static TABLE_707: Table = Table {
 };
 impl Message for crate::internal::UnregisterFrameworkMessage {
     const FULL_NAME: &'static str = "mesos.internal.UnregisterFrameworkMessage";
-    fn table() -> &'static Table { &TABLE_707 }
+    fn table() -> &'static Table { &TABLE_710 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::UnregisterFrameworkMessage);
-static TABLE_708: Table = Table {
+static TABLE_711: Table = Table {
     size: ::core::mem::size_of::<crate::internal::DeactivateFrameworkMessage>(),
     required: 1,
     only_plain: false,
@@ -12770,14 +12826,14 @@ static TABLE_708: Table = Table {
 };
 impl Message for crate::internal::DeactivateFrameworkMessage {
     const FULL_NAME: &'static str = "mesos.internal.DeactivateFrameworkMessage";
-    fn table() -> &'static Table { &TABLE_708 }
+    fn table() -> &'static Table { &TABLE_711 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::DeactivateFrameworkMessage);
-static TABLE_709: Table = Table {
+static TABLE_712: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ResourceRequestMessage>(),
     required: 1,
     only_plain: false,
@@ -12788,14 +12844,14 @@ static TABLE_709: Table = Table {
 };
 impl Message for crate::internal::ResourceRequestMessage {
     const FULL_NAME: &'static str = "mesos.internal.ResourceRequestMessage";
-    fn table() -> &'static Table { &TABLE_709 }
+    fn table() -> &'static Table { &TABLE_712 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ResourceRequestMessage);
-static TABLE_710: Table = Table {
+static TABLE_713: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ResourceOffersMessage>(),
     required: 0,
     only_plain: false,
@@ -12806,14 +12862,14 @@ static TABLE_710: Table = Table {
 };
 impl Message for crate::internal::ResourceOffersMessage {
     const FULL_NAME: &'static str = "mesos.internal.ResourceOffersMessage";
-    fn table() -> &'static Table { &TABLE_710 }
+    fn table() -> &'static Table { &TABLE_713 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ResourceOffersMessage);
-static TABLE_711: Table = Table {
+static TABLE_714: Table = Table {
     size: ::core::mem::size_of::<crate::internal::InverseOffersMessage>(),
     required: 0,
     only_plain: false,
@@ -12824,14 +12880,14 @@ static TABLE_711: Table = Table {
 };
 impl Message for crate::internal::InverseOffersMessage {
     const FULL_NAME: &'static str = "mesos.internal.InverseOffersMessage";
-    fn table() -> &'static Table { &TABLE_711 }
+    fn table() -> &'static Table { &TABLE_714 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::InverseOffersMessage);
-static TABLE_712: Table = Table {
+static TABLE_715: Table = Table {
     size: ::core::mem::size_of::<crate::internal::LaunchTasksMessage>(),
     required: 5,
     only_plain: false,
@@ -12844,14 +12900,14 @@ static TABLE_712: Table = Table {
 };
 impl Message for crate::internal::LaunchTasksMessage {
     const FULL_NAME: &'static str = "mesos.internal.LaunchTasksMessage";
-    fn table() -> &'static Table { &TABLE_712 }
+    fn table() -> &'static Table { &TABLE_715 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::LaunchTasksMessage);
-static TABLE_713: Table = Table {
+static TABLE_716: Table = Table {
     size: ::core::mem::size_of::<crate::internal::RescindResourceOfferMessage>(),
     required: 1,
     only_plain: false,
@@ -12861,14 +12917,14 @@ static TABLE_713: Table = Table {
 };
 impl Message for crate::internal::RescindResourceOfferMessage {
     const FULL_NAME: &'static str = "mesos.internal.RescindResourceOfferMessage";
-    fn table() -> &'static Table { &TABLE_713 }
+    fn table() -> &'static Table { &TABLE_716 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::RescindResourceOfferMessage);
-static TABLE_714: Table = Table {
+static TABLE_717: Table = Table {
     size: ::core::mem::size_of::<crate::internal::RescindInverseOfferMessage>(),
     required: 1,
     only_plain: false,
@@ -12878,14 +12934,14 @@ static TABLE_714: Table = Table {
 };
 impl Message for crate::internal::RescindInverseOfferMessage {
     const FULL_NAME: &'static str = "mesos.internal.RescindInverseOfferMessage";
-    fn table() -> &'static Table { &TABLE_714 }
+    fn table() -> &'static Table { &TABLE_717 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::RescindInverseOfferMessage);
-static TABLE_715: Table = Table {
+static TABLE_718: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ReviveOffersMessage>(),
     required: 1,
     only_plain: false,
@@ -12896,14 +12952,14 @@ static TABLE_715: Table = Table {
 };
 impl Message for crate::internal::ReviveOffersMessage {
     const FULL_NAME: &'static str = "mesos.internal.ReviveOffersMessage";
-    fn table() -> &'static Table { &TABLE_715 }
+    fn table() -> &'static Table { &TABLE_718 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ReviveOffersMessage);
-static TABLE_716: Table = Table {
+static TABLE_719: Table = Table {
     size: ::core::mem::size_of::<crate::internal::RunTaskMessage>(),
     required: 10,
     only_plain: false,
@@ -12912,20 +12968,20 @@ static TABLE_716: Table = Table {
     Field { number: 2, name: "framework", repeated: false, kind: Kind::Message(&TABLE_17), wire: Wire::Bytes },
     Field { number: 3, name: "pid", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 4, name: "task", repeated: false, kind: Kind::Message(&TABLE_89), wire: Wire::Bytes },
-    Field { number: 5, name: "resource_version_uuids", repeated: true, kind: Kind::Message(&TABLE_739), wire: Wire::Bytes },
+    Field { number: 5, name: "resource_version_uuids", repeated: true, kind: Kind::Message(&TABLE_742), wire: Wire::Bytes },
     Field { number: 6, name: "launch_executor", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
 ],
 };
 impl Message for crate::internal::RunTaskMessage {
     const FULL_NAME: &'static str = "mesos.internal.RunTaskMessage";
-    fn table() -> &'static Table { &TABLE_716 }
+    fn table() -> &'static Table { &TABLE_719 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::RunTaskMessage);
-static TABLE_717: Table = Table {
+static TABLE_720: Table = Table {
     size: ::core::mem::size_of::<crate::internal::RunTaskGroupMessage>(),
     required: 7,
     only_plain: false,
@@ -12933,20 +12989,20 @@ static TABLE_717: Table = Table {
     Field { number: 1, name: "framework", repeated: false, kind: Kind::Message(&TABLE_17), wire: Wire::Bytes },
     Field { number: 2, name: "executor", repeated: false, kind: Kind::Message(&TABLE_29), wire: Wire::Bytes },
     Field { number: 3, name: "task_group", repeated: false, kind: Kind::Message(&TABLE_90), wire: Wire::Bytes },
-    Field { number: 4, name: "resource_version_uuids", repeated: true, kind: Kind::Message(&TABLE_739), wire: Wire::Bytes },
+    Field { number: 4, name: "resource_version_uuids", repeated: true, kind: Kind::Message(&TABLE_742), wire: Wire::Bytes },
     Field { number: 5, name: "launch_executor", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
 ],
 };
 impl Message for crate::internal::RunTaskGroupMessage {
     const FULL_NAME: &'static str = "mesos.internal.RunTaskGroupMessage";
-    fn table() -> &'static Table { &TABLE_717 }
+    fn table() -> &'static Table { &TABLE_720 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::RunTaskGroupMessage);
-static TABLE_718: Table = Table {
+static TABLE_721: Table = Table {
     size: ::core::mem::size_of::<crate::internal::KillTaskMessage>(),
     required: 3,
     only_plain: false,
@@ -12958,32 +13014,32 @@ static TABLE_718: Table = Table {
 };
 impl Message for crate::internal::KillTaskMessage {
     const FULL_NAME: &'static str = "mesos.internal.KillTaskMessage";
-    fn table() -> &'static Table { &TABLE_718 }
+    fn table() -> &'static Table { &TABLE_721 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::KillTaskMessage);
-static TABLE_719: Table = Table {
+static TABLE_722: Table = Table {
     size: ::core::mem::size_of::<crate::internal::StatusUpdateMessage>(),
     required: 1,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "update", repeated: false, kind: Kind::Message(&TABLE_697), wire: Wire::Bytes },
+    Field { number: 1, name: "update", repeated: false, kind: Kind::Message(&TABLE_700), wire: Wire::Bytes },
     Field { number: 2, name: "pid", repeated: false, kind: Kind::Plain, wire: Wire::Text },
 ],
 };
 impl Message for crate::internal::StatusUpdateMessage {
     const FULL_NAME: &'static str = "mesos.internal.StatusUpdateMessage";
-    fn table() -> &'static Table { &TABLE_719 }
+    fn table() -> &'static Table { &TABLE_722 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::StatusUpdateMessage);
-static TABLE_720: Table = Table {
+static TABLE_723: Table = Table {
     size: ::core::mem::size_of::<crate::internal::StatusUpdateAcknowledgementMessage>(),
     required: 15,
     only_plain: false,
@@ -12996,14 +13052,14 @@ static TABLE_720: Table = Table {
 };
 impl Message for crate::internal::StatusUpdateAcknowledgementMessage {
     const FULL_NAME: &'static str = "mesos.internal.StatusUpdateAcknowledgementMessage";
-    fn table() -> &'static Table { &TABLE_720 }
+    fn table() -> &'static Table { &TABLE_723 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::StatusUpdateAcknowledgementMessage);
-static TABLE_721: Table = Table {
+static TABLE_724: Table = Table {
     size: ::core::mem::size_of::<crate::internal::AcknowledgeOperationStatusMessage>(),
     required: 3,
     only_plain: false,
@@ -13015,14 +13071,14 @@ static TABLE_721: Table = Table {
 };
 impl Message for crate::internal::AcknowledgeOperationStatusMessage {
     const FULL_NAME: &'static str = "mesos.internal.AcknowledgeOperationStatusMessage";
-    fn table() -> &'static Table { &TABLE_721 }
+    fn table() -> &'static Table { &TABLE_724 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::AcknowledgeOperationStatusMessage);
-static TABLE_722: Table = Table {
+static TABLE_725: Table = Table {
     size: ::core::mem::size_of::<crate::internal::LostSlaveMessage>(),
     required: 1,
     only_plain: false,
@@ -13032,14 +13088,14 @@ static TABLE_722: Table = Table {
 };
 impl Message for crate::internal::LostSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.LostSlaveMessage";
-    fn table() -> &'static Table { &TABLE_722 }
+    fn table() -> &'static Table { &TABLE_725 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::LostSlaveMessage);
-static TABLE_723: Table = Table {
+static TABLE_726: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ReconcileTasksMessage>(),
     required: 1,
     only_plain: false,
@@ -13051,31 +13107,31 @@ static TABLE_723: Table = Table {
 };
 impl Message for crate::internal::ReconcileTasksMessage {
     const FULL_NAME: &'static str = "mesos.internal.ReconcileTasksMessage";
-    fn table() -> &'static Table { &TABLE_723 }
+    fn table() -> &'static Table { &TABLE_726 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ReconcileTasksMessage);
-static TABLE_724: Table = Table {
+static TABLE_727: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ReconcileOperationsMessage>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "operations", repeated: true, kind: Kind::Message(&TABLE_725), wire: Wire::Bytes },
+    Field { number: 1, name: "operations", repeated: true, kind: Kind::Message(&TABLE_728), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::ReconcileOperationsMessage {
     const FULL_NAME: &'static str = "mesos.internal.ReconcileOperationsMessage";
-    fn table() -> &'static Table { &TABLE_724 }
+    fn table() -> &'static Table { &TABLE_727 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ReconcileOperationsMessage);
-static TABLE_725: Table = Table {
+static TABLE_728: Table = Table {
     size: ::core::mem::size_of::<crate::internal::reconcile_operations_message::Operation>(),
     required: 1,
     only_plain: false,
@@ -13087,13 +13143,13 @@ static TABLE_725: Table = Table {
 };
 impl Message for crate::internal::reconcile_operations_message::Operation {
     const FULL_NAME: &'static str = "mesos.internal.ReconcileOperationsMessage.Operation";
-    fn table() -> &'static Table { &TABLE_725 }
+    fn table() -> &'static Table { &TABLE_728 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_726: Table = Table {
+static TABLE_729: Table = Table {
     size: ::core::mem::size_of::<crate::internal::FrameworkErrorMessage>(),
     required: 1,
     only_plain: true,
@@ -13103,14 +13159,14 @@ static TABLE_726: Table = Table {
 };
 impl Message for crate::internal::FrameworkErrorMessage {
     const FULL_NAME: &'static str = "mesos.internal.FrameworkErrorMessage";
-    fn table() -> &'static Table { &TABLE_726 }
+    fn table() -> &'static Table { &TABLE_729 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::FrameworkErrorMessage);
-static TABLE_727: Table = Table {
+static TABLE_730: Table = Table {
     size: ::core::mem::size_of::<crate::internal::RegisterSlaveMessage>(),
     required: 1,
     only_plain: false,
@@ -13124,14 +13180,14 @@ static TABLE_727: Table = Table {
 };
 impl Message for crate::internal::RegisterSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.RegisterSlaveMessage";
-    fn table() -> &'static Table { &TABLE_727 }
+    fn table() -> &'static Table { &TABLE_730 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::RegisterSlaveMessage);
-static TABLE_728: Table = Table {
+static TABLE_731: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ReregisterSlaveMessage>(),
     required: 1,
     only_plain: false,
@@ -13139,7 +13195,7 @@ static TABLE_728: Table = Table {
     Field { number: 2, name: "slave", repeated: false, kind: Kind::Message(&TABLE_36), wire: Wire::Bytes },
     Field { number: 3, name: "tasks", repeated: true, kind: Kind::Message(&TABLE_91), wire: Wire::Bytes },
     Field { number: 4, name: "executor_infos", repeated: true, kind: Kind::Message(&TABLE_29), wire: Wire::Bytes },
-    Field { number: 5, name: "completed_frameworks", repeated: true, kind: Kind::Message(&TABLE_757), wire: Wire::Bytes },
+    Field { number: 5, name: "completed_frameworks", repeated: true, kind: Kind::Message(&TABLE_760), wire: Wire::Bytes },
     Field { number: 6, name: "version", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 7, name: "checkpointed_resources", repeated: true, kind: Kind::Message(&TABLE_49), wire: Wire::Bytes },
     Field { number: 8, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_17), wire: Wire::Bytes },
@@ -13149,51 +13205,51 @@ static TABLE_728: Table = Table {
 };
 impl Message for crate::internal::ReregisterSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.ReregisterSlaveMessage";
-    fn table() -> &'static Table { &TABLE_728 }
+    fn table() -> &'static Table { &TABLE_731 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ReregisterSlaveMessage);
-static TABLE_729: Table = Table {
+static TABLE_732: Table = Table {
     size: ::core::mem::size_of::<crate::internal::SlaveRegisteredMessage>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "slave_id", repeated: false, kind: Kind::Message(&TABLE_2), wire: Wire::Bytes },
-    Field { number: 2, name: "connection", repeated: false, kind: Kind::Message(&TABLE_732), wire: Wire::Bytes },
+    Field { number: 2, name: "connection", repeated: false, kind: Kind::Message(&TABLE_735), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::SlaveRegisteredMessage {
     const FULL_NAME: &'static str = "mesos.internal.SlaveRegisteredMessage";
-    fn table() -> &'static Table { &TABLE_729 }
+    fn table() -> &'static Table { &TABLE_732 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::SlaveRegisteredMessage);
-static TABLE_730: Table = Table {
+static TABLE_733: Table = Table {
     size: ::core::mem::size_of::<crate::internal::SlaveReregisteredMessage>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "slave_id", repeated: false, kind: Kind::Message(&TABLE_2), wire: Wire::Bytes },
-    Field { number: 2, name: "reconciliations", repeated: true, kind: Kind::Message(&TABLE_723), wire: Wire::Bytes },
-    Field { number: 3, name: "connection", repeated: false, kind: Kind::Message(&TABLE_732), wire: Wire::Bytes },
+    Field { number: 2, name: "reconciliations", repeated: true, kind: Kind::Message(&TABLE_726), wire: Wire::Bytes },
+    Field { number: 3, name: "connection", repeated: false, kind: Kind::Message(&TABLE_735), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::SlaveReregisteredMessage {
     const FULL_NAME: &'static str = "mesos.internal.SlaveReregisteredMessage";
-    fn table() -> &'static Table { &TABLE_730 }
+    fn table() -> &'static Table { &TABLE_733 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::SlaveReregisteredMessage);
-static TABLE_731: Table = Table {
+static TABLE_734: Table = Table {
     size: ::core::mem::size_of::<crate::internal::UnregisterSlaveMessage>(),
     required: 1,
     only_plain: false,
@@ -13203,14 +13259,14 @@ static TABLE_731: Table = Table {
 };
 impl Message for crate::internal::UnregisterSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.UnregisterSlaveMessage";
-    fn table() -> &'static Table { &TABLE_731 }
+    fn table() -> &'static Table { &TABLE_734 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::UnregisterSlaveMessage);
-static TABLE_732: Table = Table {
+static TABLE_735: Table = Table {
     size: ::core::mem::size_of::<crate::internal::MasterSlaveConnection>(),
     required: 0,
     only_plain: true,
@@ -13220,14 +13276,14 @@ static TABLE_732: Table = Table {
 };
 impl Message for crate::internal::MasterSlaveConnection {
     const FULL_NAME: &'static str = "mesos.internal.MasterSlaveConnection";
-    fn table() -> &'static Table { &TABLE_732 }
+    fn table() -> &'static Table { &TABLE_735 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::MasterSlaveConnection);
-static TABLE_733: Table = Table {
+static TABLE_736: Table = Table {
     size: ::core::mem::size_of::<crate::internal::PingSlaveMessage>(),
     required: 1,
     only_plain: true,
@@ -13237,14 +13293,14 @@ static TABLE_733: Table = Table {
 };
 impl Message for crate::internal::PingSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.PingSlaveMessage";
-    fn table() -> &'static Table { &TABLE_733 }
+    fn table() -> &'static Table { &TABLE_736 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::PingSlaveMessage);
-static TABLE_734: Table = Table {
+static TABLE_737: Table = Table {
     size: ::core::mem::size_of::<crate::internal::PongSlaveMessage>(),
     required: 0,
     only_plain: true,
@@ -13253,14 +13309,14 @@ static TABLE_734: Table = Table {
 };
 impl Message for crate::internal::PongSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.PongSlaveMessage";
-    fn table() -> &'static Table { &TABLE_734 }
+    fn table() -> &'static Table { &TABLE_737 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::PongSlaveMessage);
-static TABLE_735: Table = Table {
+static TABLE_738: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ShutdownFrameworkMessage>(),
     required: 1,
     only_plain: false,
@@ -13270,14 +13326,14 @@ static TABLE_735: Table = Table {
 };
 impl Message for crate::internal::ShutdownFrameworkMessage {
     const FULL_NAME: &'static str = "mesos.internal.ShutdownFrameworkMessage";
-    fn table() -> &'static Table { &TABLE_735 }
+    fn table() -> &'static Table { &TABLE_738 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ShutdownFrameworkMessage);
-static TABLE_736: Table = Table {
+static TABLE_739: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ShutdownExecutorMessage>(),
     required: 0,
     only_plain: false,
@@ -13288,14 +13344,14 @@ static TABLE_736: Table = Table {
 };
 impl Message for crate::internal::ShutdownExecutorMessage {
     const FULL_NAME: &'static str = "mesos.internal.ShutdownExecutorMessage";
-    fn table() -> &'static Table { &TABLE_736 }
+    fn table() -> &'static Table { &TABLE_739 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ShutdownExecutorMessage);
-static TABLE_737: Table = Table {
+static TABLE_740: Table = Table {
     size: ::core::mem::size_of::<crate::internal::UpdateFrameworkMessage>(),
     required: 1,
     only_plain: false,
@@ -13307,14 +13363,14 @@ static TABLE_737: Table = Table {
 };
 impl Message for crate::internal::UpdateFrameworkMessage {
     const FULL_NAME: &'static str = "mesos.internal.UpdateFrameworkMessage";
-    fn table() -> &'static Table { &TABLE_737 }
+    fn table() -> &'static Table { &TABLE_740 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::UpdateFrameworkMessage);
-static TABLE_738: Table = Table {
+static TABLE_741: Table = Table {
     size: ::core::mem::size_of::<crate::internal::CheckpointResourcesMessage>(),
     required: 0,
     only_plain: false,
@@ -13324,14 +13380,14 @@ static TABLE_738: Table = Table {
 };
 impl Message for crate::internal::CheckpointResourcesMessage {
     const FULL_NAME: &'static str = "mesos.internal.CheckpointResourcesMessage";
-    fn table() -> &'static Table { &TABLE_738 }
+    fn table() -> &'static Table { &TABLE_741 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::CheckpointResourcesMessage);
-static TABLE_739: Table = Table {
+static TABLE_742: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ResourceVersionUuid>(),
     required: 2,
     only_plain: false,
@@ -13342,14 +13398,14 @@ static TABLE_739: Table = Table {
 };
 impl Message for crate::internal::ResourceVersionUuid {
     const FULL_NAME: &'static str = "mesos.internal.ResourceVersionUUID";
-    fn table() -> &'static Table { &TABLE_739 }
+    fn table() -> &'static Table { &TABLE_742 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ResourceVersionUuid);
-static TABLE_740: Table = Table {
+static TABLE_743: Table = Table {
     size: ::core::mem::size_of::<crate::internal::UpdateSlaveMessage>(),
     required: 1,
     only_plain: false,
@@ -13357,21 +13413,21 @@ static TABLE_740: Table = Table {
     Field { number: 1, name: "slave_id", repeated: false, kind: Kind::Message(&TABLE_2), wire: Wire::Bytes },
     Field { number: 2, name: "oversubscribed_resources", repeated: true, kind: Kind::Message(&TABLE_49), wire: Wire::Bytes },
     Field { number: 5, name: "update_oversubscribed_resources", repeated: false, kind: Kind::Plain, wire: Wire::Varint },
-    Field { number: 6, name: "operations", repeated: false, kind: Kind::Message(&TABLE_741), wire: Wire::Bytes },
+    Field { number: 6, name: "operations", repeated: false, kind: Kind::Message(&TABLE_744), wire: Wire::Bytes },
     Field { number: 7, name: "resource_version_uuid", repeated: false, kind: Kind::Message(&TABLE_93), wire: Wire::Bytes },
-    Field { number: 8, name: "resource_providers", repeated: false, kind: Kind::Message(&TABLE_743), wire: Wire::Bytes },
+    Field { number: 8, name: "resource_providers", repeated: false, kind: Kind::Message(&TABLE_746), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::UpdateSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.UpdateSlaveMessage";
-    fn table() -> &'static Table { &TABLE_740 }
+    fn table() -> &'static Table { &TABLE_743 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::UpdateSlaveMessage);
-static TABLE_741: Table = Table {
+static TABLE_744: Table = Table {
     size: ::core::mem::size_of::<crate::internal::update_slave_message::Operations>(),
     required: 0,
     only_plain: false,
@@ -13381,48 +13437,48 @@ static TABLE_741: Table = Table {
 };
 impl Message for crate::internal::update_slave_message::Operations {
     const FULL_NAME: &'static str = "mesos.internal.UpdateSlaveMessage.Operations";
-    fn table() -> &'static Table { &TABLE_741 }
+    fn table() -> &'static Table { &TABLE_744 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_742: Table = Table {
+static TABLE_745: Table = Table {
     size: ::core::mem::size_of::<crate::internal::update_slave_message::ResourceProvider>(),
     required: 12,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "info", repeated: false, kind: Kind::Message(&TABLE_40), wire: Wire::Bytes },
     Field { number: 2, name: "total_resources", repeated: true, kind: Kind::Message(&TABLE_49), wire: Wire::Bytes },
-    Field { number: 3, name: "operations", repeated: false, kind: Kind::Message(&TABLE_741), wire: Wire::Bytes },
+    Field { number: 3, name: "operations", repeated: false, kind: Kind::Message(&TABLE_744), wire: Wire::Bytes },
     Field { number: 4, name: "resource_version_uuid", repeated: false, kind: Kind::Message(&TABLE_93), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::update_slave_message::ResourceProvider {
     const FULL_NAME: &'static str = "mesos.internal.UpdateSlaveMessage.ResourceProvider";
-    fn table() -> &'static Table { &TABLE_742 }
+    fn table() -> &'static Table { &TABLE_745 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_743: Table = Table {
+static TABLE_746: Table = Table {
     size: ::core::mem::size_of::<crate::internal::update_slave_message::ResourceProviders>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "providers", repeated: true, kind: Kind::Message(&TABLE_742), wire: Wire::Bytes },
+    Field { number: 1, name: "providers", repeated: true, kind: Kind::Message(&TABLE_745), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::update_slave_message::ResourceProviders {
     const FULL_NAME: &'static str = "mesos.internal.UpdateSlaveMessage.ResourceProviders";
-    fn table() -> &'static Table { &TABLE_743 }
+    fn table() -> &'static Table { &TABLE_746 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_744: Table = Table {
+static TABLE_747: Table = Table {
     size: ::core::mem::size_of::<crate::internal::UpdateOperationStatusMessage>(),
     required: 20,
     only_plain: false,
@@ -13436,33 +13492,33 @@ static TABLE_744: Table = Table {
 };
 impl Message for crate::internal::UpdateOperationStatusMessage {
     const FULL_NAME: &'static str = "mesos.internal.UpdateOperationStatusMessage";
-    fn table() -> &'static Table { &TABLE_744 }
+    fn table() -> &'static Table { &TABLE_747 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::UpdateOperationStatusMessage);
-static TABLE_745: Table = Table {
+static TABLE_748: Table = Table {
     size: ::core::mem::size_of::<crate::internal::UpdateOperationStatusRecord>(),
     required: 1,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 3, any: |number| crate::internal::update_operation_status_record::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "update", repeated: false, kind: Kind::Message(&TABLE_744), wire: Wire::Bytes },
+    Field { number: 2, name: "update", repeated: false, kind: Kind::Message(&TABLE_747), wire: Wire::Bytes },
     Field { number: 3, name: "uuid", repeated: false, kind: Kind::Message(&TABLE_93), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::UpdateOperationStatusRecord {
     const FULL_NAME: &'static str = "mesos.internal.UpdateOperationStatusRecord";
-    fn table() -> &'static Table { &TABLE_745 }
+    fn table() -> &'static Table { &TABLE_748 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::UpdateOperationStatusRecord);
-static TABLE_746: Table = Table {
+static TABLE_749: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ApplyOperationMessage>(),
     required: 14,
     only_plain: false,
@@ -13470,19 +13526,19 @@ static TABLE_746: Table = Table {
     Field { number: 1, name: "framework_id", repeated: false, kind: Kind::Message(&TABLE_0), wire: Wire::Bytes },
     Field { number: 2, name: "operation_info", repeated: false, kind: Kind::Message(&TABLE_73), wire: Wire::Bytes },
     Field { number: 3, name: "operation_uuid", repeated: false, kind: Kind::Message(&TABLE_93), wire: Wire::Bytes },
-    Field { number: 4, name: "resource_version_uuid", repeated: false, kind: Kind::Message(&TABLE_739), wire: Wire::Bytes },
+    Field { number: 4, name: "resource_version_uuid", repeated: false, kind: Kind::Message(&TABLE_742), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::ApplyOperationMessage {
     const FULL_NAME: &'static str = "mesos.internal.ApplyOperationMessage";
-    fn table() -> &'static Table { &TABLE_746 }
+    fn table() -> &'static Table { &TABLE_749 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ApplyOperationMessage);
-static TABLE_747: Table = Table {
+static TABLE_750: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ResourceProviderCallMessage>(),
     required: 1,
     only_plain: false,
@@ -13493,14 +13549,14 @@ static TABLE_747: Table = Table {
 };
 impl Message for crate::internal::ResourceProviderCallMessage {
     const FULL_NAME: &'static str = "mesos.internal.ResourceProviderCallMessage";
-    fn table() -> &'static Table { &TABLE_747 }
+    fn table() -> &'static Table { &TABLE_750 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ResourceProviderCallMessage);
-static TABLE_748: Table = Table {
+static TABLE_751: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ResourceProviderEventMessage>(),
     required: 3,
     only_plain: false,
@@ -13512,14 +13568,14 @@ static TABLE_748: Table = Table {
 };
 impl Message for crate::internal::ResourceProviderEventMessage {
     const FULL_NAME: &'static str = "mesos.internal.ResourceProviderEventMessage";
-    fn table() -> &'static Table { &TABLE_748 }
+    fn table() -> &'static Table { &TABLE_751 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ResourceProviderEventMessage);
-static TABLE_749: Table = Table {
+static TABLE_752: Table = Table {
     size: ::core::mem::size_of::<crate::internal::RegisterExecutorMessage>(),
     required: 3,
     only_plain: false,
@@ -13530,14 +13586,14 @@ static TABLE_749: Table = Table {
 };
 impl Message for crate::internal::RegisterExecutorMessage {
     const FULL_NAME: &'static str = "mesos.internal.RegisterExecutorMessage";
-    fn table() -> &'static Table { &TABLE_749 }
+    fn table() -> &'static Table { &TABLE_752 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::RegisterExecutorMessage);
-static TABLE_750: Table = Table {
+static TABLE_753: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ExecutorRegisteredMessage>(),
     required: 31,
     only_plain: false,
@@ -13551,14 +13607,14 @@ static TABLE_750: Table = Table {
 };
 impl Message for crate::internal::ExecutorRegisteredMessage {
     const FULL_NAME: &'static str = "mesos.internal.ExecutorRegisteredMessage";
-    fn table() -> &'static Table { &TABLE_750 }
+    fn table() -> &'static Table { &TABLE_753 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ExecutorRegisteredMessage);
-static TABLE_751: Table = Table {
+static TABLE_754: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ExecutorReregisteredMessage>(),
     required: 3,
     only_plain: false,
@@ -13569,14 +13625,14 @@ static TABLE_751: Table = Table {
 };
 impl Message for crate::internal::ExecutorReregisteredMessage {
     const FULL_NAME: &'static str = "mesos.internal.ExecutorReregisteredMessage";
-    fn table() -> &'static Table { &TABLE_751 }
+    fn table() -> &'static Table { &TABLE_754 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ExecutorReregisteredMessage);
-static TABLE_752: Table = Table {
+static TABLE_755: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ExitedExecutorMessage>(),
     required: 15,
     only_plain: false,
@@ -13589,14 +13645,14 @@ static TABLE_752: Table = Table {
 };
 impl Message for crate::internal::ExitedExecutorMessage {
     const FULL_NAME: &'static str = "mesos.internal.ExitedExecutorMessage";
-    fn table() -> &'static Table { &TABLE_752 }
+    fn table() -> &'static Table { &TABLE_755 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ExitedExecutorMessage);
-static TABLE_753: Table = Table {
+static TABLE_756: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ReconnectExecutorMessage>(),
     required: 1,
     only_plain: false,
@@ -13606,14 +13662,14 @@ static TABLE_753: Table = Table {
 };
 impl Message for crate::internal::ReconnectExecutorMessage {
     const FULL_NAME: &'static str = "mesos.internal.ReconnectExecutorMessage";
-    fn table() -> &'static Table { &TABLE_753 }
+    fn table() -> &'static Table { &TABLE_756 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ReconnectExecutorMessage);
-static TABLE_754: Table = Table {
+static TABLE_757: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ReregisterExecutorMessage>(),
     required: 3,
     only_plain: false,
@@ -13621,19 +13677,19 @@ static TABLE_754: Table = Table {
     Field { number: 1, name: "executor_id", repeated: false, kind: Kind::Message(&TABLE_4), wire: Wire::Bytes },
     Field { number: 2, name: "framework_id", repeated: false, kind: Kind::Message(&TABLE_0), wire: Wire::Bytes },
     Field { number: 3, name: "tasks", repeated: true, kind: Kind::Message(&TABLE_89), wire: Wire::Bytes },
-    Field { number: 4, name: "updates", repeated: true, kind: Kind::Message(&TABLE_697), wire: Wire::Bytes },
+    Field { number: 4, name: "updates", repeated: true, kind: Kind::Message(&TABLE_700), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::ReregisterExecutorMessage {
     const FULL_NAME: &'static str = "mesos.internal.ReregisterExecutorMessage";
-    fn table() -> &'static Table { &TABLE_754 }
+    fn table() -> &'static Table { &TABLE_757 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ReregisterExecutorMessage);
-static TABLE_755: Table = Table {
+static TABLE_758: Table = Table {
     size: ::core::mem::size_of::<crate::internal::ShutdownMessage>(),
     required: 0,
     only_plain: true,
@@ -13643,31 +13699,31 @@ static TABLE_755: Table = Table {
 };
 impl Message for crate::internal::ShutdownMessage {
     const FULL_NAME: &'static str = "mesos.internal.ShutdownMessage";
-    fn table() -> &'static Table { &TABLE_755 }
+    fn table() -> &'static Table { &TABLE_758 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::ShutdownMessage);
-static TABLE_756: Table = Table {
+static TABLE_759: Table = Table {
     size: ::core::mem::size_of::<crate::internal::Archive>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_757), wire: Wire::Bytes },
+    Field { number: 1, name: "frameworks", repeated: true, kind: Kind::Message(&TABLE_760), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::Archive {
     const FULL_NAME: &'static str = "mesos.internal.Archive";
-    fn table() -> &'static Table { &TABLE_756 }
+    fn table() -> &'static Table { &TABLE_759 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::Archive);
-static TABLE_757: Table = Table {
+static TABLE_760: Table = Table {
     size: ::core::mem::size_of::<crate::internal::archive::Framework>(),
     required: 1,
     only_plain: false,
@@ -13679,13 +13735,13 @@ static TABLE_757: Table = Table {
 };
 impl Message for crate::internal::archive::Framework {
     const FULL_NAME: &'static str = "mesos.internal.Archive.Framework";
-    fn table() -> &'static Table { &TABLE_757 }
+    fn table() -> &'static Table { &TABLE_760 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_758: Table = Table {
+static TABLE_761: Table = Table {
     size: ::core::mem::size_of::<crate::internal::TaskHealthStatus>(),
     required: 3,
     only_plain: false,
@@ -13698,14 +13754,14 @@ static TABLE_758: Table = Table {
 };
 impl Message for crate::internal::TaskHealthStatus {
     const FULL_NAME: &'static str = "mesos.internal.TaskHealthStatus";
-    fn table() -> &'static Table { &TABLE_758 }
+    fn table() -> &'static Table { &TABLE_761 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::TaskHealthStatus);
-static TABLE_759: Table = Table {
+static TABLE_762: Table = Table {
     size: ::core::mem::size_of::<crate::internal::HookExecuted>(),
     required: 0,
     only_plain: true,
@@ -13715,14 +13771,14 @@ static TABLE_759: Table = Table {
 };
 impl Message for crate::internal::HookExecuted {
     const FULL_NAME: &'static str = "mesos.internal.HookExecuted";
-    fn table() -> &'static Table { &TABLE_759 }
+    fn table() -> &'static Table { &TABLE_762 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::HookExecuted);
-static TABLE_760: Table = Table {
+static TABLE_763: Table = Table {
     size: ::core::mem::size_of::<crate::internal::DrainSlaveMessage>(),
     required: 1,
     only_plain: false,
@@ -13732,14 +13788,14 @@ static TABLE_760: Table = Table {
 };
 impl Message for crate::internal::DrainSlaveMessage {
     const FULL_NAME: &'static str = "mesos.internal.DrainSlaveMessage";
-    fn table() -> &'static Table { &TABLE_760 }
+    fn table() -> &'static Table { &TABLE_763 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::DrainSlaveMessage);
-static TABLE_761: Table = Table {
+static TABLE_764: Table = Table {
     size: ::core::mem::size_of::<crate::resource_provider::registry::ResourceProvider>(),
     required: 1,
     only_plain: false,
@@ -13751,57 +13807,57 @@ static TABLE_761: Table = Table {
 };
 impl Message for crate::resource_provider::registry::ResourceProvider {
     const FULL_NAME: &'static str = "mesos.resource_provider.registry.ResourceProvider";
-    fn table() -> &'static Table { &TABLE_761 }
+    fn table() -> &'static Table { &TABLE_764 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_762: Table = Table {
+static TABLE_765: Table = Table {
     size: ::core::mem::size_of::<crate::resource_provider::registry::Registry>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "resource_providers", repeated: true, kind: Kind::Message(&TABLE_761), wire: Wire::Bytes },
-    Field { number: 2, name: "removed_resource_providers", repeated: true, kind: Kind::Message(&TABLE_761), wire: Wire::Bytes },
+    Field { number: 1, name: "resource_providers", repeated: true, kind: Kind::Message(&TABLE_764), wire: Wire::Bytes },
+    Field { number: 2, name: "removed_resource_providers", repeated: true, kind: Kind::Message(&TABLE_764), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::resource_provider::registry::Registry {
     const FULL_NAME: &'static str = "mesos.resource_provider.registry.Registry";
-    fn table() -> &'static Table { &TABLE_762 }
+    fn table() -> &'static Table { &TABLE_765 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_763: Table = Table {
+static TABLE_766: Table = Table {
     size: ::core::mem::size_of::<crate::internal::Registry>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "master", repeated: false, kind: Kind::Message(&TABLE_764), wire: Wire::Bytes },
-    Field { number: 2, name: "slaves", repeated: false, kind: Kind::Message(&TABLE_766), wire: Wire::Bytes },
-    Field { number: 3, name: "machines", repeated: false, kind: Kind::Message(&TABLE_772), wire: Wire::Bytes },
+    Field { number: 1, name: "master", repeated: false, kind: Kind::Message(&TABLE_767), wire: Wire::Bytes },
+    Field { number: 2, name: "slaves", repeated: false, kind: Kind::Message(&TABLE_769), wire: Wire::Bytes },
+    Field { number: 3, name: "machines", repeated: false, kind: Kind::Message(&TABLE_775), wire: Wire::Bytes },
     Field { number: 4, name: "schedules", repeated: true, kind: Kind::Message(&TABLE_234), wire: Wire::Bytes },
-    Field { number: 5, name: "quotas", repeated: true, kind: Kind::Message(&TABLE_773), wire: Wire::Bytes },
-    Field { number: 6, name: "weights", repeated: true, kind: Kind::Message(&TABLE_774), wire: Wire::Bytes },
-    Field { number: 7, name: "unreachable", repeated: false, kind: Kind::Message(&TABLE_768), wire: Wire::Bytes },
-    Field { number: 8, name: "gone", repeated: false, kind: Kind::Message(&TABLE_770), wire: Wire::Bytes },
-    Field { number: 9, name: "resource_provider_registry", repeated: false, kind: Kind::Message(&TABLE_762), wire: Wire::Bytes },
-    Field { number: 10, name: "minimum_capabilities", repeated: true, kind: Kind::Message(&TABLE_775), wire: Wire::Bytes },
+    Field { number: 5, name: "quotas", repeated: true, kind: Kind::Message(&TABLE_776), wire: Wire::Bytes },
+    Field { number: 6, name: "weights", repeated: true, kind: Kind::Message(&TABLE_777), wire: Wire::Bytes },
+    Field { number: 7, name: "unreachable", repeated: false, kind: Kind::Message(&TABLE_771), wire: Wire::Bytes },
+    Field { number: 8, name: "gone", repeated: false, kind: Kind::Message(&TABLE_773), wire: Wire::Bytes },
+    Field { number: 9, name: "resource_provider_registry", repeated: false, kind: Kind::Message(&TABLE_765), wire: Wire::Bytes },
+    Field { number: 10, name: "minimum_capabilities", repeated: true, kind: Kind::Message(&TABLE_778), wire: Wire::Bytes },
     Field { number: 11, name: "quota_configs", repeated: true, kind: Kind::Message(&TABLE_240), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::Registry {
     const FULL_NAME: &'static str = "mesos.internal.Registry";
-    fn table() -> &'static Table { &TABLE_763 }
+    fn table() -> &'static Table { &TABLE_766 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 wire_message!(crate::internal::Registry);
-static TABLE_764: Table = Table {
+static TABLE_767: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::Master>(),
     required: 1,
     only_plain: false,
@@ -13811,13 +13867,13 @@ static TABLE_764: Table = Table {
 };
 impl Message for crate::internal::registry::Master {
     const FULL_NAME: &'static str = "mesos.internal.Registry.Master";
-    fn table() -> &'static Table { &TABLE_764 }
+    fn table() -> &'static Table { &TABLE_767 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_765: Table = Table {
+static TABLE_768: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::Slave>(),
     required: 1,
     only_plain: false,
@@ -13829,29 +13885,29 @@ static TABLE_765: Table = Table {
 };
 impl Message for crate::internal::registry::Slave {
     const FULL_NAME: &'static str = "mesos.internal.Registry.Slave";
-    fn table() -> &'static Table { &TABLE_765 }
+    fn table() -> &'static Table { &TABLE_768 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_766: Table = Table {
+static TABLE_769: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::Slaves>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "slaves", repeated: true, kind: Kind::Message(&TABLE_765), wire: Wire::Bytes },
+    Field { number: 1, name: "slaves", repeated: true, kind: Kind::Message(&TABLE_768), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::registry::Slaves {
     const FULL_NAME: &'static str = "mesos.internal.Registry.Slaves";
-    fn table() -> &'static Table { &TABLE_766 }
+    fn table() -> &'static Table { &TABLE_769 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_767: Table = Table {
+static TABLE_770: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::UnreachableSlave>(),
     required: 3,
     only_plain: false,
@@ -13864,29 +13920,29 @@ static TABLE_767: Table = Table {
 };
 impl Message for crate::internal::registry::UnreachableSlave {
     const FULL_NAME: &'static str = "mesos.internal.Registry.UnreachableSlave";
-    fn table() -> &'static Table { &TABLE_767 }
+    fn table() -> &'static Table { &TABLE_770 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_768: Table = Table {
+static TABLE_771: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::UnreachableSlaves>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "slaves", repeated: true, kind: Kind::Message(&TABLE_767), wire: Wire::Bytes },
+    Field { number: 1, name: "slaves", repeated: true, kind: Kind::Message(&TABLE_770), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::registry::UnreachableSlaves {
     const FULL_NAME: &'static str = "mesos.internal.Registry.UnreachableSlaves";
-    fn table() -> &'static Table { &TABLE_768 }
+    fn table() -> &'static Table { &TABLE_771 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_769: Table = Table {
+static TABLE_772: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::GoneSlave>(),
     required: 3,
     only_plain: false,
@@ -13897,29 +13953,29 @@ static TABLE_769: Table = Table {
 };
 impl Message for crate::internal::registry::GoneSlave {
     const FULL_NAME: &'static str = "mesos.internal.Registry.GoneSlave";
-    fn table() -> &'static Table { &TABLE_769 }
+    fn table() -> &'static Table { &TABLE_772 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_770: Table = Table {
+static TABLE_773: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::GoneSlaves>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "slaves", repeated: true, kind: Kind::Message(&TABLE_769), wire: Wire::Bytes },
+    Field { number: 1, name: "slaves", repeated: true, kind: Kind::Message(&TABLE_772), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::registry::GoneSlaves {
     const FULL_NAME: &'static str = "mesos.internal.Registry.GoneSlaves";
-    fn table() -> &'static Table { &TABLE_770 }
+    fn table() -> &'static Table { &TABLE_773 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_771: Table = Table {
+static TABLE_774: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::Machine>(),
     required: 1,
     only_plain: false,
@@ -13929,29 +13985,29 @@ static TABLE_771: Table = Table {
 };
 impl Message for crate::internal::registry::Machine {
     const FULL_NAME: &'static str = "mesos.internal.Registry.Machine";
-    fn table() -> &'static Table { &TABLE_771 }
+    fn table() -> &'static Table { &TABLE_774 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_772: Table = Table {
+static TABLE_775: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::Machines>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "machines", repeated: true, kind: Kind::Message(&TABLE_771), wire: Wire::Bytes },
+    Field { number: 1, name: "machines", repeated: true, kind: Kind::Message(&TABLE_774), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::registry::Machines {
     const FULL_NAME: &'static str = "mesos.internal.Registry.Machines";
-    fn table() -> &'static Table { &TABLE_772 }
+    fn table() -> &'static Table { &TABLE_775 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_773: Table = Table {
+static TABLE_776: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::Quota>(),
     required: 1,
     only_plain: false,
@@ -13961,13 +14017,13 @@ static TABLE_773: Table = Table {
 };
 impl Message for crate::internal::registry::Quota {
     const FULL_NAME: &'static str = "mesos.internal.Registry.Quota";
-    fn table() -> &'static Table { &TABLE_773 }
+    fn table() -> &'static Table { &TABLE_776 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_774: Table = Table {
+static TABLE_777: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::Weight>(),
     required: 1,
     only_plain: false,
@@ -13977,13 +14033,13 @@ static TABLE_774: Table = Table {
 };
 impl Message for crate::internal::registry::Weight {
     const FULL_NAME: &'static str = "mesos.internal.Registry.Weight";
-    fn table() -> &'static Table { &TABLE_774 }
+    fn table() -> &'static Table { &TABLE_777 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_775: Table = Table {
+static TABLE_778: Table = Table {
     size: ::core::mem::size_of::<crate::internal::registry::MinimumCapability>(),
     required: 1,
     only_plain: true,
@@ -13993,13 +14049,13 @@ static TABLE_775: Table = Table {
 };
 impl Message for crate::internal::registry::MinimumCapability {
     const FULL_NAME: &'static str = "mesos.internal.Registry.MinimumCapability";
-    fn table() -> &'static Table { &TABLE_775 }
+    fn table() -> &'static Table { &TABLE_778 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_776: Table = Table {
+static TABLE_779: Table = Table {
     size: ::core::mem::size_of::<crate::internal::slave::docker::Image>(),
     required: 1,
     only_plain: false,
@@ -14010,29 +14066,29 @@ static TABLE_776: Table = Table {
 };
 impl Message for crate::internal::slave::docker::Image {
     const FULL_NAME: &'static str = "mesos.internal.slave.docker.Image";
-    fn table() -> &'static Table { &TABLE_776 }
+    fn table() -> &'static Table { &TABLE_779 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_777: Table = Table {
+static TABLE_780: Table = Table {
     size: ::core::mem::size_of::<crate::internal::slave::docker::Images>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "images", repeated: true, kind: Kind::Message(&TABLE_776), wire: Wire::Bytes },
+    Field { number: 1, name: "images", repeated: true, kind: Kind::Message(&TABLE_779), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::slave::docker::Images {
     const FULL_NAME: &'static str = "mesos.internal.slave.docker.Images";
-    fn table() -> &'static Table { &TABLE_777 }
+    fn table() -> &'static Table { &TABLE_780 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_778: Table = Table {
+static TABLE_781: Table = Table {
     size: ::core::mem::size_of::<crate::internal::slave::DockerVolume>(),
     required: 3,
     only_plain: true,
@@ -14043,29 +14099,29 @@ static TABLE_778: Table = Table {
 };
 impl Message for crate::internal::slave::DockerVolume {
     const FULL_NAME: &'static str = "mesos.internal.slave.DockerVolume";
-    fn table() -> &'static Table { &TABLE_778 }
+    fn table() -> &'static Table { &TABLE_781 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_779: Table = Table {
+static TABLE_782: Table = Table {
     size: ::core::mem::size_of::<crate::internal::slave::DockerVolumes>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_778), wire: Wire::Bytes },
+    Field { number: 1, name: "volumes", repeated: true, kind: Kind::Message(&TABLE_781), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::internal::slave::DockerVolumes {
     const FULL_NAME: &'static str = "mesos.internal.slave.DockerVolumes";
-    fn table() -> &'static Table { &TABLE_779 }
+    fn table() -> &'static Table { &TABLE_782 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_780: Table = Table {
+static TABLE_783: Table = Table {
     size: ::core::mem::size_of::<crate::internal::state::Entry>(),
     required: 7,
     only_plain: true,
@@ -14077,57 +14133,6 @@ static TABLE_780: Table = Table {
 };
 impl Message for crate::internal::state::Entry {
     const FULL_NAME: &'static str = "mesos.internal.state.Entry";
-    fn table() -> &'static Table { &TABLE_780 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_781: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::state::Operation>(),
-    required: 1,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 14, any: |number| crate::internal::state::operation::Type::try_from(number).is_ok() }), wire: Wire::Varint },
-    Field { number: 2, name: "snapshot", repeated: false, kind: Kind::Message(&TABLE_782), wire: Wire::Bytes },
-    Field { number: 3, name: "expunge", repeated: false, kind: Kind::Message(&TABLE_784), wire: Wire::Bytes },
-    Field { number: 4, name: "diff", repeated: false, kind: Kind::Message(&TABLE_783), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::state::Operation {
-    const FULL_NAME: &'static str = "mesos.internal.state.Operation";
-    fn table() -> &'static Table { &TABLE_781 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_782: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::state::operation::Snapshot>(),
-    required: 1,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "entry", repeated: false, kind: Kind::Message(&TABLE_780), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::state::operation::Snapshot {
-    const FULL_NAME: &'static str = "mesos.internal.state.Operation.Snapshot";
-    fn table() -> &'static Table { &TABLE_782 }
-    #[inline(never)]
-    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
-    #[inline(never)]
-    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
-}
-static TABLE_783: Table = Table {
-    size: ::core::mem::size_of::<crate::internal::state::operation::Diff>(),
-    required: 1,
-    only_plain: false,
-    fields: &[
-    Field { number: 1, name: "entry", repeated: false, kind: Kind::Message(&TABLE_780), wire: Wire::Bytes },
-],
-};
-impl Message for crate::internal::state::operation::Diff {
-    const FULL_NAME: &'static str = "mesos.internal.state.Operation.Diff";
     fn table() -> &'static Table { &TABLE_783 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
@@ -14135,6 +14140,57 @@ impl Message for crate::internal::state::operation::Diff {
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
 static TABLE_784: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::state::Operation>(),
+    required: 1,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "type", repeated: false, kind: Kind::Enum(Numbers { small: 14, any: |number| crate::internal::state::operation::Type::try_from(number).is_ok() }), wire: Wire::Varint },
+    Field { number: 2, name: "snapshot", repeated: false, kind: Kind::Message(&TABLE_785), wire: Wire::Bytes },
+    Field { number: 3, name: "expunge", repeated: false, kind: Kind::Message(&TABLE_787), wire: Wire::Bytes },
+    Field { number: 4, name: "diff", repeated: false, kind: Kind::Message(&TABLE_786), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::state::Operation {
+    const FULL_NAME: &'static str = "mesos.internal.state.Operation";
+    fn table() -> &'static Table { &TABLE_784 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_785: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::state::operation::Snapshot>(),
+    required: 1,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "entry", repeated: false, kind: Kind::Message(&TABLE_783), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::state::operation::Snapshot {
+    const FULL_NAME: &'static str = "mesos.internal.state.Operation.Snapshot";
+    fn table() -> &'static Table { &TABLE_785 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_786: Table = Table {
+    size: ::core::mem::size_of::<crate::internal::state::operation::Diff>(),
+    required: 1,
+    only_plain: false,
+    fields: &[
+    Field { number: 1, name: "entry", repeated: false, kind: Kind::Message(&TABLE_783), wire: Wire::Bytes },
+],
+};
+impl Message for crate::internal::state::operation::Diff {
+    const FULL_NAME: &'static str = "mesos.internal.state.Operation.Diff";
+    fn table() -> &'static Table { &TABLE_786 }
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
+}
+static TABLE_787: Table = Table {
     size: ::core::mem::size_of::<crate::internal::state::operation::Expunge>(),
     required: 1,
     only_plain: true,
@@ -14144,47 +14200,47 @@ static TABLE_784: Table = Table {
 };
 impl Message for crate::internal::state::operation::Expunge {
     const FULL_NAME: &'static str = "mesos.internal.state.Operation.Expunge";
-    fn table() -> &'static Table { &TABLE_784 }
+    fn table() -> &'static Table { &TABLE_787 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_785: Table = Table {
+static TABLE_788: Table = Table {
     size: ::core::mem::size_of::<crate::v0::Modules>(),
     required: 0,
     only_plain: false,
     fields: &[
-    Field { number: 1, name: "libraries", repeated: true, kind: Kind::Message(&TABLE_786), wire: Wire::Bytes },
+    Field { number: 1, name: "libraries", repeated: true, kind: Kind::Message(&TABLE_789), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::v0::Modules {
     const FULL_NAME: &'static str = "mesos.Modules";
-    fn table() -> &'static Table { &TABLE_785 }
+    fn table() -> &'static Table { &TABLE_788 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_786: Table = Table {
+static TABLE_789: Table = Table {
     size: ::core::mem::size_of::<crate::v0::modules::Library>(),
     required: 0,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "file", repeated: false, kind: Kind::Plain, wire: Wire::Text },
     Field { number: 2, name: "name", repeated: false, kind: Kind::Plain, wire: Wire::Text },
-    Field { number: 3, name: "modules", repeated: true, kind: Kind::Message(&TABLE_787), wire: Wire::Bytes },
+    Field { number: 3, name: "modules", repeated: true, kind: Kind::Message(&TABLE_790), wire: Wire::Bytes },
 ],
 };
 impl Message for crate::v0::modules::Library {
     const FULL_NAME: &'static str = "mesos.Modules.Library";
-    fn table() -> &'static Table { &TABLE_786 }
+    fn table() -> &'static Table { &TABLE_789 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_787: Table = Table {
+static TABLE_790: Table = Table {
     size: ::core::mem::size_of::<crate::v0::modules::library::Module>(),
     required: 0,
     only_plain: false,
@@ -14195,32 +14251,32 @@ static TABLE_787: Table = Table {
 };
 impl Message for crate::v0::modules::library::Module {
     const FULL_NAME: &'static str = "mesos.Modules.Library.Module";
-    fn table() -> &'static Table { &TABLE_787 }
+    fn table() -> &'static Table { &TABLE_790 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_788: Table = Table {
+static TABLE_791: Table = Table {
     size: ::core::mem::size_of::<crate::resource_provider::DiskProfileMapping>(),
     required: 0,
     only_plain: false,
     fields: &[
     Field { number: 1, name: "profile_matrix", repeated: true, kind: Kind::Message(&Table { size: ::core::mem::size_of::<(String, crate::resource_provider::disk_profile_mapping::CsiManifest)>(), required: 0, only_plain: false, fields: &[
     Field { number: 1, name: "key", repeated: false, kind: Kind::Plain, wire: Wire::Other },
-    Field { number: 2, name: "value", repeated: false, kind: Kind::Message(&TABLE_789), wire: Wire::Bytes },
+    Field { number: 2, name: "value", repeated: false, kind: Kind::Message(&TABLE_792), wire: Wire::Bytes },
 ] }), wire: Wire::Other },
 ],
 };
 impl Message for crate::resource_provider::DiskProfileMapping {
     const FULL_NAME: &'static str = "mesos.resource_provider.DiskProfileMapping";
-    fn table() -> &'static Table { &TABLE_788 }
+    fn table() -> &'static Table { &TABLE_791 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_789: Table = Table {
+static TABLE_792: Table = Table {
     size: ::core::mem::size_of::<crate::resource_provider::disk_profile_mapping::CsiManifest>(),
     required: 0,
     only_plain: false,
@@ -14231,13 +14287,13 @@ static TABLE_789: Table = Table {
 };
 impl Message for crate::resource_provider::disk_profile_mapping::CsiManifest {
     const FULL_NAME: &'static str = "mesos.resource_provider.DiskProfileMapping.CSIManifest";
-    fn table() -> &'static Table { &TABLE_789 }
+    fn table() -> &'static Table { &TABLE_792 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_790: Table = Table {
+static TABLE_793: Table = Table {
     size: ::core::mem::size_of::<crate::resource_provider::ResourceProviderState>(),
     required: 0,
     only_plain: false,
@@ -14248,13 +14304,13 @@ static TABLE_790: Table = Table {
 };
 impl Message for crate::resource_provider::ResourceProviderState {
     const FULL_NAME: &'static str = "mesos.resource_provider.ResourceProviderState";
-    fn table() -> &'static Table { &TABLE_790 }
+    fn table() -> &'static Table { &TABLE_793 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) { prost::Message::encode_raw(self, bytes) }
 }
-static TABLE_791: Table = Table {
+static TABLE_794: Table = Table {
     size: ::core::mem::size_of::<crate::v0::Uri>(),
     required: 33,
     only_plain: true,
@@ -14271,7 +14327,7 @@ static TABLE_791: Table = Table {
 };
 impl Message for crate::v0::Uri {
     const FULL_NAME: &'static str = "mesos.URI";
-    fn table() -> &'static Table { &TABLE_791 }
+    fn table() -> &'static Table { &TABLE_794 }
     #[inline(never)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> { prost::Message::merge(self, bytes) }
     #[inline(never)]
@@ -14281,5 +14337,5 @@ impl Message for crate::v0::Uri {
 #[doc(hidden)]
 #[macro_export]
 macro_rules! for_each_message {
-    ($callback:ident) => { $callback! { $crate::v1::FrameworkId, $crate::v1::OfferId, $crate::v1::AgentId, $crate::v1::TaskId, $crate::v1::ExecutorId, $crate::v1::ContainerId, $crate::v1::ResourceProviderId, $crate::v1::OperationId, $crate::v1::TimeInfo, $crate::v1::DurationInfo, $crate::v1::Address, $crate::v1::Url, $crate::v1::Unavailability, $crate::v1::MachineId, $crate::v1::MachineInfo, $crate::v1::DrainConfig, $crate::v1::DrainInfo, $crate::v1::FrameworkInfo, $crate::v1::framework_info::Capability, $crate::v1::CheckInfo, $crate::v1::check_info::Command, $crate::v1::check_info::Http, $crate::v1::check_info::Tcp, $crate::v1::HealthCheck, $crate::v1::health_check::HttpCheckInfo, $crate::v1::health_check::TcpCheckInfo, $crate::v1::KillPolicy, $crate::v1::CommandInfo, $crate::v1::command_info::Uri, $crate::v1::ExecutorInfo, $crate::v1::DomainInfo, $crate::v1::domain_info::FaultDomain, $crate::v1::domain_info::fault_domain::RegionInfo, $crate::v1::domain_info::fault_domain::ZoneInfo, $crate::v1::MasterInfo, $crate::v1::master_info::Capability, $crate::v1::AgentInfo, $crate::v1::agent_info::Capability, $crate::v1::CsiPluginContainerInfo, $crate::v1::CsiPluginInfo, $crate::v1::ResourceProviderInfo, $crate::v1::resource_provider_info::Storage, $crate::v1::Value, $crate::v1::value::Scalar, $crate::v1::value::Range, $crate::v1::value::Ranges, $crate::v1::value::Set, $crate::v1::value::Text, $crate::v1::Attribute, $crate::v1::Resource, $crate::v1::resource::AllocationInfo, $crate::v1::resource::ReservationInfo, $crate::v1::resource::DiskInfo, $crate::v1::resource::disk_info::Persistence, $crate::v1::resource::disk_info::Source, $crate::v1::resource::disk_info::source::Path, $crate::v1::resource::disk_info::source::Mount, $crate::v1::resource::RevocableInfo, $crate::v1::resource::SharedInfo, $crate::v1::TrafficControlStatistics, $crate::v1::IpStatistics, $crate::v1::IcmpStatistics, $crate::v1::TcpStatistics, $crate::v1::UdpStatistics, $crate::v1::SnmpStatistics, $crate::v1::DiskStatistics, $crate::v1::ResourceStatistics, $crate::v1::ResourceUsage, $crate::v1::resource_usage::Executor, $crate::v1::resource_usage::executor::Task, $crate::v1::PerfStatistics, $crate::v1::Request, $crate::v1::Offer, $crate::v1::offer::Operation, $crate::v1::offer::operation::Launch, $crate::v1::offer::operation::LaunchGroup, $crate::v1::offer::operation::Reserve, $crate::v1::offer::operation::Unreserve, $crate::v1::offer::operation::Create, $crate::v1::offer::operation::Destroy, $crate::v1::offer::operation::CreateVolume, $crate::v1::offer::operation::DestroyVolume, $crate::v1::offer::operation::CreateBlock, $crate::v1::offer::operation::DestroyBlock, $crate::v1::offer::operation::GrowVolume, $crate::v1::offer::operation::ShrinkVolume, $crate::v1::offer::operation::CreateDisk, $crate::v1::offer::operation::DestroyDisk, $crate::v1::InverseOffer, $crate::v1::TaskInfo, $crate::v1::TaskGroupInfo, $crate::v1::Task, $crate::v1::TaskResourceLimitation, $crate::v1::Uuid, $crate::v1::Operation, $crate::v1::OperationStatus, $crate::v1::CheckStatusInfo, $crate::v1::check_status_info::Command, $crate::v1::check_status_info::Http, $crate::v1::check_status_info::Tcp, $crate::v1::TaskStatus, $crate::v1::Filters, $crate::v1::Environment, $crate::v1::environment::Variable, $crate::v1::Parameter, $crate::v1::Parameters, $crate::v1::Credential, $crate::v1::Credentials, $crate::v1::Secret, $crate::v1::secret::Reference, $crate::v1::secret::Value, $crate::v1::RateLimit, $crate::v1::RateLimits, $crate::v1::Image, $crate::v1::image::Appc, $crate::v1::image::Docker, $crate::v1::MountPropagation, $crate::v1::Volume, $crate::v1::volume::Source, $crate::v1::volume::source::DockerVolume, $crate::v1::volume::source::HostPath, $crate::v1::volume::source::SandboxPath, $crate::v1::volume::source::CsiVolume, $crate::v1::volume::source::csi_volume::VolumeCapability, $crate::v1::volume::source::csi_volume::volume_capability::BlockVolume, $crate::v1::volume::source::csi_volume::volume_capability::MountVolume, $crate::v1::volume::source::csi_volume::volume_capability::AccessMode, $crate::v1::volume::source::csi_volume::StaticProvisioning, $crate::v1::NetworkInfo, $crate::v1::network_info::IpAddress, $crate::v1::network_info::PortMapping, $crate::v1::CapabilityInfo, $crate::v1::LinuxInfo, $crate::v1::RLimitInfo, $crate::v1::r_limit_info::RLimit, $crate::v1::TtyInfo, $crate::v1::tty_info::WindowSize, $crate::v1::ContainerInfo, $crate::v1::container_info::DockerInfo, $crate::v1::container_info::docker_info::PortMapping, $crate::v1::container_info::MesosInfo, $crate::v1::ContainerStatus, $crate::v1::CgroupInfo, $crate::v1::cgroup_info::Blkio, $crate::v1::cgroup_info::blkio::Value, $crate::v1::cgroup_info::blkio::Cfq, $crate::v1::cgroup_info::blkio::cfq::Statistics, $crate::v1::cgroup_info::blkio::Throttling, $crate::v1::cgroup_info::blkio::throttling::Statistics, $crate::v1::cgroup_info::blkio::Statistics, $crate::v1::cgroup_info::NetCls, $crate::v1::Labels, $crate::v1::Label, $crate::v1::Port, $crate::v1::Ports, $crate::v1::DiscoveryInfo, $crate::v1::WeightInfo, $crate::v1::VersionInfo, $crate::v1::Flag, $crate::v1::Role, $crate::v1::Metric, $crate::v1::FileInfo, $crate::v1::Device, $crate::v1::device::Number, $crate::v1::DeviceAccess, $crate::v1::device_access::Access, $crate::v1::DeviceWhitelist, $crate::v1::SeccompInfo, $crate::v1::OfferFilters, $crate::v1::offer_filters::ResourceQuantities, $crate::v1::offer_filters::MinAllocatableResources, $crate::v1::CsiPluginEndpoint, $crate::v1::agent::Call, $crate::v1::agent::call::GetMetrics, $crate::v1::agent::call::SetLoggingLevel, $crate::v1::agent::call::ListFiles, $crate::v1::agent::call::ReadFile, $crate::v1::agent::call::GetContainers, $crate::v1::agent::call::LaunchNestedContainer, $crate::v1::agent::call::WaitNestedContainer, $crate::v1::agent::call::KillNestedContainer, $crate::v1::agent::call::RemoveNestedContainer, $crate::v1::agent::call::LaunchNestedContainerSession, $crate::v1::agent::call::AttachContainerInput, $crate::v1::agent::call::AttachContainerOutput, $crate::v1::agent::call::LaunchContainer, $crate::v1::agent::call::WaitContainer, $crate::v1::agent::call::KillContainer, $crate::v1::agent::call::RemoveContainer, $crate::v1::agent::call::AddResourceProviderConfig, $crate::v1::agent::call::UpdateResourceProviderConfig, $crate::v1::agent::call::RemoveResourceProviderConfig, $crate::v1::agent::call::MarkResourceProviderGone, $crate::v1::agent::call::PruneImages, $crate::v1::agent::Response, $crate::v1::agent::response::GetHealth, $crate::v1::agent::response::GetFlags, $crate::v1::agent::response::GetVersion, $crate::v1::agent::response::GetMetrics, $crate::v1::agent::response::GetLoggingLevel, $crate::v1::agent::response::ListFiles, $crate::v1::agent::response::ReadFile, $crate::v1::agent::response::GetState, $crate::v1::agent::response::GetContainers, $crate::v1::agent::response::get_containers::Container, $crate::v1::agent::response::GetFrameworks, $crate::v1::agent::response::get_frameworks::Framework, $crate::v1::agent::response::GetExecutors, $crate::v1::agent::response::get_executors::Executor, $crate::v1::agent::response::GetTasks, $crate::v1::agent::response::GetAgent, $crate::v1::agent::response::GetResourceProviders, $crate::v1::agent::response::get_resource_providers::ResourceProvider, $crate::v1::agent::response::GetOperations, $crate::v1::agent::response::WaitNestedContainer, $crate::v1::agent::response::WaitContainer, $crate::v1::agent::ProcessIo, $crate::v1::agent::process_io::Data, $crate::v1::agent::process_io::Control, $crate::v1::agent::process_io::control::Heartbeat, $crate::v1::allocator::InverseOfferStatus, $crate::v1::executor::Event, $crate::v1::executor::event::Subscribed, $crate::v1::executor::event::Launch, $crate::v1::executor::event::LaunchGroup, $crate::v1::executor::event::Kill, $crate::v1::executor::event::Acknowledged, $crate::v1::executor::event::Message, $crate::v1::executor::event::Error, $crate::v1::executor::Call, $crate::v1::executor::call::Subscribe, $crate::v1::executor::call::Update, $crate::v1::executor::call::Message, $crate::v1::maintenance::Window, $crate::v1::maintenance::Schedule, $crate::v1::maintenance::ClusterStatus, $crate::v1::maintenance::cluster_status::DrainingMachine, $crate::v1::quota::QuotaInfo, $crate::v1::quota::QuotaRequest, $crate::v1::quota::QuotaStatus, $crate::v1::quota::QuotaConfig, $crate::v1::scheduler::Event, $crate::v1::scheduler::event::Subscribed, $crate::v1::scheduler::event::Offers, $crate::v1::scheduler::event::InverseOffers, $crate::v1::scheduler::event::Rescind, $crate::v1::scheduler::event::RescindInverseOffer, $crate::v1::scheduler::event::Update, $crate::v1::scheduler::event::UpdateOperationStatus, $crate::v1::scheduler::event::Message, $crate::v1::scheduler::event::Failure, $crate::v1::scheduler::event::Error, $crate::v1::scheduler::Response, $crate::v1::scheduler::response::ReconcileOperations, $crate::v1::scheduler::Call, $crate::v1::scheduler::call::Subscribe, $crate::v1::scheduler::call::Accept, $crate::v1::scheduler::call::Decline, $crate::v1::scheduler::call::AcceptInverseOffers, $crate::v1::scheduler::call::DeclineInverseOffers, $crate::v1::scheduler::call::Revive, $crate::v1::scheduler::call::Kill, $crate::v1::scheduler::call::Shutdown, $crate::v1::scheduler::call::Acknowledge, $crate::v1::scheduler::call::AcknowledgeOperationStatus, $crate::v1::scheduler::call::Reconcile, $crate::v1::scheduler::call::reconcile::Task, $crate::v1::scheduler::call::ReconcileOperations, $crate::v1::scheduler::call::reconcile_operations::Operation, $crate::v1::scheduler::call::Message, $crate::v1::scheduler::call::Request, $crate::v1::scheduler::call::Suppress, $crate::v1::scheduler::call::UpdateFramework, $crate::v1::scheduler::AttributeConstraint, $crate::v1::scheduler::attribute_constraint::Selector, $crate::v1::scheduler::attribute_constraint::Predicate, $crate::v1::scheduler::attribute_constraint::predicate::Exists, $crate::v1::scheduler::attribute_constraint::predicate::NotExists, $crate::v1::scheduler::attribute_constraint::predicate::TextEquals, $crate::v1::scheduler::attribute_constraint::predicate::TextNotEquals, $crate::v1::scheduler::attribute_constraint::predicate::TextMatches, $crate::v1::scheduler::attribute_constraint::predicate::TextNotMatches, $crate::v1::scheduler::OfferConstraints, $crate::v1::scheduler::offer_constraints::RoleConstraints, $crate::v1::scheduler::offer_constraints::role_constraints::Group, $crate::v1::master::Call, $crate::v1::master::call::GetMetrics, $crate::v1::master::call::SetLoggingLevel, $crate::v1::master::call::ListFiles, $crate::v1::master::call::ReadFile, $crate::v1::master::call::UpdateWeights, $crate::v1::master::call::ReserveResources, $crate::v1::master::call::UnreserveResources, $crate::v1::master::call::CreateVolumes, $crate::v1::master::call::DestroyVolumes, $crate::v1::master::call::GrowVolume, $crate::v1::master::call::ShrinkVolume, $crate::v1::master::call::UpdateMaintenanceSchedule, $crate::v1::master::call::StartMaintenance, $crate::v1::master::call::StopMaintenance, $crate::v1::master::call::SetQuota, $crate::v1::master::call::RemoveQuota, $crate::v1::master::call::Teardown, $crate::v1::master::call::MarkAgentGone, $crate::v1::master::call::DrainAgent, $crate::v1::master::call::DeactivateAgent, $crate::v1::master::call::ReactivateAgent, $crate::v1::master::call::UpdateQuota, $crate::v1::master::Response, $crate::v1::master::response::GetHealth, $crate::v1::master::response::GetFlags, $crate::v1::master::response::GetVersion, $crate::v1::master::response::GetMetrics, $crate::v1::master::response::GetLoggingLevel, $crate::v1::master::response::ListFiles, $crate::v1::master::response::ReadFile, $crate::v1::master::response::GetState, $crate::v1::master::response::GetAgents, $crate::v1::master::response::get_agents::Agent, $crate::v1::master::response::get_agents::agent::ResourceProvider, $crate::v1::master::response::GetFrameworks, $crate::v1::master::response::get_frameworks::Framework, $crate::v1::master::response::GetExecutors, $crate::v1::master::response::get_executors::Executor, $crate::v1::master::response::GetOperations, $crate::v1::master::response::GetTasks, $crate::v1::master::response::GetRoles, $crate::v1::master::response::GetWeights, $crate::v1::master::response::GetMaster, $crate::v1::master::response::GetMaintenanceStatus, $crate::v1::master::response::GetMaintenanceSchedule, $crate::v1::master::response::GetQuota, $crate::v1::master::Event, $crate::v1::master::event::Subscribed, $crate::v1::master::event::TaskAdded, $crate::v1::master::event::TaskUpdated, $crate::v1::master::event::FrameworkAdded, $crate::v1::master::event::FrameworkUpdated, $crate::v1::master::event::FrameworkRemoved, $crate::v1::master::event::AgentAdded, $crate::v1::master::event::AgentRemoved, $crate::v1::resource_provider::Event, $crate::v1::resource_provider::event::Subscribed, $crate::v1::resource_provider::event::ApplyOperation, $crate::v1::resource_provider::event::PublishResources, $crate::v1::resource_provider::event::AcknowledgeOperationStatus, $crate::v1::resource_provider::event::ReconcileOperations, $crate::v1::resource_provider::Call, $crate::v1::resource_provider::call::Subscribe, $crate::v1::resource_provider::call::UpdateOperationStatus, $crate::v1::resource_provider::call::UpdateState, $crate::v1::resource_provider::call::UpdatePublishResourcesStatus, $crate::csi::v1::GetPluginInfoRequest, $crate::csi::v1::GetPluginInfoResponse, $crate::csi::v1::GetPluginCapabilitiesRequest, $crate::csi::v1::GetPluginCapabilitiesResponse, $crate::csi::v1::PluginCapability, $crate::csi::v1::plugin_capability::Service, $crate::csi::v1::plugin_capability::VolumeExpansion, $crate::csi::v1::ProbeRequest, $crate::csi::v1::ProbeResponse, $crate::csi::v1::CreateVolumeRequest, $crate::csi::v1::VolumeContentSource, $crate::csi::v1::volume_content_source::SnapshotSource, $crate::csi::v1::volume_content_source::VolumeSource, $crate::csi::v1::CreateVolumeResponse, $crate::csi::v1::VolumeCapability, $crate::csi::v1::volume_capability::BlockVolume, $crate::csi::v1::volume_capability::MountVolume, $crate::csi::v1::volume_capability::AccessMode, $crate::csi::v1::CapacityRange, $crate::csi::v1::Volume, $crate::csi::v1::TopologyRequirement, $crate::csi::v1::Topology, $crate::csi::v1::DeleteVolumeRequest, $crate::csi::v1::DeleteVolumeResponse, $crate::csi::v1::ControllerPublishVolumeRequest, $crate::csi::v1::ControllerPublishVolumeResponse, $crate::csi::v1::ControllerUnpublishVolumeRequest, $crate::csi::v1::ControllerUnpublishVolumeResponse, $crate::csi::v1::ValidateVolumeCapabilitiesRequest, $crate::csi::v1::ValidateVolumeCapabilitiesResponse, $crate::csi::v1::validate_volume_capabilities_response::Confirmed, $crate::csi::v1::ListVolumesRequest, $crate::csi::v1::ListVolumesResponse, $crate::csi::v1::list_volumes_response::VolumeStatus, $crate::csi::v1::list_volumes_response::Entry, $crate::csi::v1::GetCapacityRequest, $crate::csi::v1::GetCapacityResponse, $crate::csi::v1::VolumeCondition, $crate::csi::v1::ControllerGetCapabilitiesRequest, $crate::csi::v1::ControllerGetCapabilitiesResponse, $crate::csi::v1::ControllerServiceCapability, $crate::csi::v1::controller_service_capability::Rpc, $crate::csi::v1::CreateSnapshotRequest, $crate::csi::v1::CreateSnapshotResponse, $crate::csi::v1::Snapshot, $crate::csi::v1::DeleteSnapshotRequest, $crate::csi::v1::DeleteSnapshotResponse, $crate::csi::v1::ListSnapshotsRequest, $crate::csi::v1::ListSnapshotsResponse, $crate::csi::v1::list_snapshots_response::Entry, $crate::csi::v1::ControllerExpandVolumeRequest, $crate::csi::v1::ControllerExpandVolumeResponse, $crate::csi::v1::NodeStageVolumeRequest, $crate::csi::v1::NodeStageVolumeResponse, $crate::csi::v1::NodeUnstageVolumeRequest, $crate::csi::v1::NodeUnstageVolumeResponse, $crate::csi::v1::NodePublishVolumeRequest, $crate::csi::v1::NodePublishVolumeResponse, $crate::csi::v1::NodeUnpublishVolumeRequest, $crate::csi::v1::NodeUnpublishVolumeResponse, $crate::csi::v1::NodeGetVolumeStatsRequest, $crate::csi::v1::NodeGetVolumeStatsResponse, $crate::csi::v1::VolumeUsage, $crate::csi::v1::NodeGetCapabilitiesRequest, $crate::csi::v1::NodeGetCapabilitiesResponse, $crate::csi::v1::NodeServiceCapability, $crate::csi::v1::node_service_capability::Rpc, $crate::csi::v1::NodeGetInfoRequest, $crate::csi::v1::NodeGetInfoResponse, $crate::csi::v1::NodeExpandVolumeRequest, $crate::csi::v1::NodeExpandVolumeResponse, $crate::csi::v0_1::GetSupportedVersionsRequest, $crate::csi::v0_1::GetSupportedVersionsResponse, $crate::csi::v0_1::Version, $crate::csi::v0_1::GetPluginInfoRequest, $crate::csi::v0_1::GetPluginInfoResponse, $crate::csi::v0_1::CreateVolumeRequest, $crate::csi::v0_1::CreateVolumeResponse, $crate::csi::v0_1::VolumeCapability, $crate::csi::v0_1::volume_capability::BlockVolume, $crate::csi::v0_1::volume_capability::MountVolume, $crate::csi::v0_1::volume_capability::AccessMode, $crate::csi::v0_1::CapacityRange, $crate::csi::v0_1::VolumeInfo, $crate::csi::v0_1::DeleteVolumeRequest, $crate::csi::v0_1::DeleteVolumeResponse, $crate::csi::v0_1::ControllerPublishVolumeRequest, $crate::csi::v0_1::ControllerPublishVolumeResponse, $crate::csi::v0_1::ControllerUnpublishVolumeRequest, $crate::csi::v0_1::ControllerUnpublishVolumeResponse, $crate::csi::v0_1::ValidateVolumeCapabilitiesRequest, $crate::csi::v0_1::ValidateVolumeCapabilitiesResponse, $crate::csi::v0_1::ListVolumesRequest, $crate::csi::v0_1::ListVolumesResponse, $crate::csi::v0_1::list_volumes_response::Entry, $crate::csi::v0_1::GetCapacityRequest, $crate::csi::v0_1::GetCapacityResponse, $crate::csi::v0_1::ControllerProbeRequest, $crate::csi::v0_1::ControllerProbeResponse, $crate::csi::v0_1::ControllerGetCapabilitiesRequest, $crate::csi::v0_1::ControllerGetCapabilitiesResponse, $crate::csi::v0_1::ControllerServiceCapability, $crate::csi::v0_1::controller_service_capability::Rpc, $crate::csi::v0_1::NodePublishVolumeRequest, $crate::csi::v0_1::NodePublishVolumeResponse, $crate::csi::v0_1::NodeUnpublishVolumeRequest, $crate::csi::v0_1::NodeUnpublishVolumeResponse, $crate::csi::v0_1::GetNodeIdRequest, $crate::csi::v0_1::GetNodeIdResponse, $crate::csi::v0_1::NodeProbeRequest, $crate::csi::v0_1::NodeProbeResponse, $crate::csi::v0_1::NodeGetCapabilitiesRequest, $crate::csi::v0_1::NodeGetCapabilitiesResponse, $crate::csi::v0_1::NodeServiceCapability, $crate::csi::v0_1::node_service_capability::Rpc, $crate::csi::v0_2::GetPluginInfoRequest, $crate::csi::v0_2::GetPluginInfoResponse, $crate::csi::v0_2::GetPluginCapabilitiesRequest, $crate::csi::v0_2::GetPluginCapabilitiesResponse, $crate::csi::v0_2::PluginCapability, $crate::csi::v0_2::plugin_capability::Service, $crate::csi::v0_2::ProbeRequest, $crate::csi::v0_2::CreateVolumeRequest, $crate::csi::v0_2::CreateVolumeResponse, $crate::csi::v0_2::VolumeCapability, $crate::csi::v0_2::volume_capability::BlockVolume, $crate::csi::v0_2::volume_capability::MountVolume, $crate::csi::v0_2::volume_capability::AccessMode, $crate::csi::v0_2::CapacityRange, $crate::csi::v0_2::Volume, $crate::csi::v0_2::DeleteVolumeRequest, $crate::csi::v0_2::DeleteVolumeResponse, $crate::csi::v0_2::ControllerPublishVolumeRequest, $crate::csi::v0_2::ControllerPublishVolumeResponse, $crate::csi::v0_2::ControllerUnpublishVolumeRequest, $crate::csi::v0_2::ControllerUnpublishVolumeResponse, $crate::csi::v0_2::ValidateVolumeCapabilitiesRequest, $crate::csi::v0_2::ListVolumesRequest, $crate::csi::v0_2::ListVolumesResponse, $crate::csi::v0_2::list_volumes_response::Entry, $crate::csi::v0_2::GetCapacityRequest, $crate::csi::v0_2::GetCapacityResponse, $crate::csi::v0_2::ControllerGetCapabilitiesRequest, $crate::csi::v0_2::ControllerGetCapabilitiesResponse, $crate::csi::v0_2::ControllerServiceCapability, $crate::csi::v0_2::controller_service_capability::Rpc, $crate::csi::v0_2::NodeStageVolumeRequest, $crate::csi::v0_2::NodeStageVolumeResponse, $crate::csi::v0_2::NodeUnstageVolumeRequest, $crate::csi::v0_2::NodeUnstageVolumeResponse, $crate::csi::v0_2::NodePublishVolumeRequest, $crate::csi::v0_2::NodePublishVolumeResponse, $crate::csi::v0_2::NodeUnpublishVolumeRequest, $crate::csi::v0_2::NodeUnpublishVolumeResponse, $crate::csi::v0_2::NodeGetCapabilitiesRequest, $crate::csi::v0_2::NodeGetCapabilitiesResponse, $crate::csi::v0_2::NodeServiceCapability, $crate::csi::v0_2::node_service_capability::Rpc, $crate::csi::v0_2::NodeGetIdRequest, $crate::csi::v0_2::NodeGetIdResponse, $crate::csi::v0_2::ProbeResponse, $crate::csi::v0_2::ValidateVolumeCapabilitiesResponse, $crate::docker::spec::ImageReference, $crate::docker::spec::Config, $crate::docker::spec::config::Auth, $crate::v0::Acl, $crate::v0::acl::Entity, $crate::v0::acl::RegisterFramework, $crate::v0::acl::RunTask, $crate::v0::acl::TeardownFramework, $crate::v0::acl::ReserveResources, $crate::v0::acl::UnreserveResources, $crate::v0::acl::CreateVolume, $crate::v0::acl::DestroyVolume, $crate::v0::acl::GetQuota, $crate::v0::acl::UpdateQuota, $crate::v0::acl::ViewRole, $crate::v0::acl::UpdateWeight, $crate::v0::acl::GetEndpoint, $crate::v0::acl::ViewFramework, $crate::v0::acl::ViewTask, $crate::v0::acl::ViewExecutor, $crate::v0::acl::AccessSandbox, $crate::v0::acl::AccessMesosLog, $crate::v0::acl::ViewFlags, $crate::v0::acl::LaunchNestedContainerAsUser, $crate::v0::acl::LaunchNestedContainerUnderParentWithUser, $crate::v0::acl::LaunchNestedContainerSessionAsUser, $crate::v0::acl::LaunchNestedContainerSessionUnderParentWithUser, $crate::v0::acl::AttachContainerInput, $crate::v0::acl::AttachContainerOutput, $crate::v0::acl::KillNestedContainer, $crate::v0::acl::WaitNestedContainer, $crate::v0::acl::ViewContainer, $crate::v0::acl::RemoveNestedContainer, $crate::v0::acl::SetLogLevel, $crate::v0::acl::RegisterAgent, $crate::v0::acl::UpdateMaintenanceSchedule, $crate::v0::acl::GetMaintenanceSchedule, $crate::v0::acl::StartMaintenance, $crate::v0::acl::StopMaintenance, $crate::v0::acl::GetMaintenanceStatus, $crate::v0::acl::MarkAgentGone, $crate::v0::acl::LaunchStandaloneContainer, $crate::v0::acl::KillStandaloneContainer, $crate::v0::acl::WaitStandaloneContainer, $crate::v0::acl::RemoveStandaloneContainer, $crate::v0::acl::ViewStandaloneContainer, $crate::v0::acl::ModifyResourceProviderConfig, $crate::v0::acl::PruneImages, $crate::v0::acl::ResizeVolume, $crate::v0::acl::DestroyRawDisk, $crate::v0::acl::DrainAgent, $crate::v0::acl::DeactivateAgent, $crate::v0::acl::ReactivateAgent, $crate::v0::acl::CreateBlockDisk, $crate::v0::acl::DestroyBlockDisk, $crate::v0::acl::CreateMountDisk, $crate::v0::acl::DestroyMountDisk, $crate::v0::acl::ViewResourceProvider, $crate::v0::acl::MarkResourceProvidersGone, $crate::v0::AcLs, $crate::csi::state::VolumeState, $crate::ext::v1::Amount, $crate::ext::v1::QuotaConfig, $crate::ext::v1::DeactivatedAgent, $crate::ext::v1::Registry, $crate::ext::v1::AgentAnnouncement, $crate::ext::v1::RegistrationExtension, $crate::ext::v1::AgentDirectory, $crate::ext::v1::agent_directory::Agent, $crate::ext::v1::QuotaUsage, $crate::ext::v1::quota_usage::Role, $crate::ext::v1::AgentCall, $crate::ext::v1::agent_call::PruneImages, $crate::ext::v1::AgentResponse, $crate::ext::v1::agent_response::ListImages, $crate::ext::v1::agent_response::PruneImages, $crate::ext::v1::StoredImage, $crate::ext::v1::HeldLayer, $crate::ext::v1::Call, $crate::ext::v1::call::ExplainRole, $crate::ext::v1::call::UpdateQuota, $crate::ext::v1::call::PlanMaintenance, $crate::ext::v1::call::KillTask, $crate::ext::v1::call::ListTasks, $crate::ext::v1::call::ListOffers, $crate::ext::v1::Response, $crate::ext::v1::response::GetQuota, $crate::ext::v1::response::Name, $crate::ext::v1::response::ListTasks, $crate::ext::v1::response::list_tasks::Count, $crate::ext::v1::response::GetHistory, $crate::ext::v1::response::get_history::Sample, $crate::ext::v1::response::ListAbsentAgents, $crate::ext::v1::response::list_absent_agents::Agent, $crate::ext::v1::response::ListOffers, $crate::ext::v1::RoleExplanation, $crate::ext::v1::role_explanation::Quota, $crate::ext::v1::role_explanation::Framework, $crate::ext::v1::role_explanation::TreeShare, $crate::ext::v1::SchedulerResponse, $crate::ext::v1::scheduler_response::ReconcileOperations, $crate::ext::v1::EndedOperations, $crate::ext::v1::DrainAgentCall, $crate::ext::v1::drain_agent_call::Duration, $crate::ext::v1::drain_agent_call::DrainAgent, $crate::ext::v1::VolumeClaim, $crate::ext::v1::VolumeOwner, $crate::ext::v1::ClaimVolumesMessage, $crate::ext::v1::VolumesClaimedMessage, $crate::ext::v1::volumes_claimed_message::Denial, $crate::ext::v1::RegistryVolumeOwners, $crate::ext::v1::AdmitVolumeMessage, $crate::ext::v1::admit_volume_message::Volume, $crate::ext::v1::VolumeAdmittedMessage, $crate::ext::v1::UnconfirmedDestroys, $crate::ext::v1::unconfirmed_destroys::Destroy, $crate::ext::v1::HostnameExemption, $crate::ext::v1::Handover, $crate::ext::v1::RegistryHandover, $crate::ext::v1::StorageCall, $crate::ext::v1::storage_call::CreateVolume, $crate::ext::v1::storage_call::GrowVolume, $crate::ext::v1::storage_call::DestroyVolume, $crate::ext::v1::storage_call::CreateSnapshot, $crate::ext::v1::storage_call::DestroySnapshot, $crate::ext::v1::storage_call::ReleaseOwner, $crate::ext::v1::StorageResponse, $crate::ext::v1::AgentStorage, $crate::ext::v1::StorageProvider, $crate::ext::v1::StoragePool, $crate::ext::v1::StorageVolume, $crate::ext::v1::storage_volume::User, $crate::ext::v1::VolumeSnapshot, $crate::ext::v1::StorageError, $crate::ext::v1::StorageProviderExtension, $crate::ext::v1::storage_provider_extension::Request, $crate::ext::v1::CsiPluginConfig, $crate::ext::v1::csi_plugin_config::Endpoint, $crate::ext::v1::ExternalVolumes, $crate::ext::v1::external_volumes::Volume, $crate::ext::v1::FrameworkOwner, $crate::ext::v1::SecretInfo, $crate::ext::v1::StoredSecret, $crate::ext::v1::RegistryTenants, $crate::ext::v1::SecretCall, $crate::ext::v1::SecretResponse, $crate::v0::DockerTaskExecutorPrepareInfo, $crate::internal::AuthenticateMessage, $crate::internal::AuthenticationMechanismsMessage, $crate::internal::AuthenticationStartMessage, $crate::internal::AuthenticationStepMessage, $crate::internal::AuthenticationCompletedMessage, $crate::internal::AuthenticationFailedMessage, $crate::internal::AuthenticationErrorMessage, $crate::internal::slave::cni::spec::Route, $crate::internal::slave::cni::spec::Dns, $crate::internal::slave::cni::spec::IpConfig, $crate::internal::slave::cni::spec::NetworkConfig, $crate::internal::slave::cni::spec::network_config::Ipam, $crate::internal::slave::cni::spec::NetworkInfo, $crate::internal::slave::cni::spec::Error, $crate::internal::Firewall, $crate::internal::firewall::DisabledEndpointsRule, $crate::internal::ContainerDnsInfo, $crate::internal::container_dns_info::MesosInfo, $crate::internal::container_dns_info::DockerInfo, $crate::internal::container_dns_info::docker_info::Dns, $crate::internal::SlaveCapabilities, $crate::internal::ImageGcConfig, $crate::internal::log::Promise, $crate::internal::log::Action, $crate::internal::log::action::Nop, $crate::internal::log::action::Append, $crate::internal::log::action::Truncate, $crate::internal::log::Metadata, $crate::internal::log::Record, $crate::internal::log::PromiseRequest, $crate::internal::log::PromiseResponse, $crate::internal::log::WriteRequest, $crate::internal::log::WriteResponse, $crate::internal::log::LearnedMessage, $crate::internal::log::RecoverRequest, $crate::internal::log::RecoverResponse, $crate::internal::StatusUpdate, $crate::internal::StatusUpdateRecord, $crate::internal::SubmitSchedulerRequest, $crate::internal::SubmitSchedulerResponse, $crate::internal::ExecutorToFrameworkMessage, $crate::internal::FrameworkToExecutorMessage, $crate::internal::RegisterFrameworkMessage, $crate::internal::ReregisterFrameworkMessage, $crate::internal::FrameworkRegisteredMessage, $crate::internal::FrameworkReregisteredMessage, $crate::internal::UnregisterFrameworkMessage, $crate::internal::DeactivateFrameworkMessage, $crate::internal::ResourceRequestMessage, $crate::internal::ResourceOffersMessage, $crate::internal::InverseOffersMessage, $crate::internal::LaunchTasksMessage, $crate::internal::RescindResourceOfferMessage, $crate::internal::RescindInverseOfferMessage, $crate::internal::ReviveOffersMessage, $crate::internal::RunTaskMessage, $crate::internal::RunTaskGroupMessage, $crate::internal::KillTaskMessage, $crate::internal::StatusUpdateMessage, $crate::internal::StatusUpdateAcknowledgementMessage, $crate::internal::AcknowledgeOperationStatusMessage, $crate::internal::LostSlaveMessage, $crate::internal::ReconcileTasksMessage, $crate::internal::ReconcileOperationsMessage, $crate::internal::reconcile_operations_message::Operation, $crate::internal::FrameworkErrorMessage, $crate::internal::RegisterSlaveMessage, $crate::internal::ReregisterSlaveMessage, $crate::internal::SlaveRegisteredMessage, $crate::internal::SlaveReregisteredMessage, $crate::internal::UnregisterSlaveMessage, $crate::internal::MasterSlaveConnection, $crate::internal::PingSlaveMessage, $crate::internal::PongSlaveMessage, $crate::internal::ShutdownFrameworkMessage, $crate::internal::ShutdownExecutorMessage, $crate::internal::UpdateFrameworkMessage, $crate::internal::CheckpointResourcesMessage, $crate::internal::ResourceVersionUuid, $crate::internal::UpdateSlaveMessage, $crate::internal::update_slave_message::Operations, $crate::internal::update_slave_message::ResourceProvider, $crate::internal::update_slave_message::ResourceProviders, $crate::internal::UpdateOperationStatusMessage, $crate::internal::UpdateOperationStatusRecord, $crate::internal::ApplyOperationMessage, $crate::internal::ResourceProviderCallMessage, $crate::internal::ResourceProviderEventMessage, $crate::internal::RegisterExecutorMessage, $crate::internal::ExecutorRegisteredMessage, $crate::internal::ExecutorReregisteredMessage, $crate::internal::ExitedExecutorMessage, $crate::internal::ReconnectExecutorMessage, $crate::internal::ReregisterExecutorMessage, $crate::internal::ShutdownMessage, $crate::internal::Archive, $crate::internal::archive::Framework, $crate::internal::TaskHealthStatus, $crate::internal::HookExecuted, $crate::internal::DrainSlaveMessage, $crate::resource_provider::registry::ResourceProvider, $crate::resource_provider::registry::Registry, $crate::internal::Registry, $crate::internal::registry::Master, $crate::internal::registry::Slave, $crate::internal::registry::Slaves, $crate::internal::registry::UnreachableSlave, $crate::internal::registry::UnreachableSlaves, $crate::internal::registry::GoneSlave, $crate::internal::registry::GoneSlaves, $crate::internal::registry::Machine, $crate::internal::registry::Machines, $crate::internal::registry::Quota, $crate::internal::registry::Weight, $crate::internal::registry::MinimumCapability, $crate::internal::slave::docker::Image, $crate::internal::slave::docker::Images, $crate::internal::slave::DockerVolume, $crate::internal::slave::DockerVolumes, $crate::internal::state::Entry, $crate::internal::state::Operation, $crate::internal::state::operation::Snapshot, $crate::internal::state::operation::Diff, $crate::internal::state::operation::Expunge, $crate::v0::Modules, $crate::v0::modules::Library, $crate::v0::modules::library::Module, $crate::resource_provider::DiskProfileMapping, $crate::resource_provider::disk_profile_mapping::CsiManifest, $crate::resource_provider::ResourceProviderState, $crate::v0::Uri,  } };
+    ($callback:ident) => { $callback! { $crate::v1::FrameworkId, $crate::v1::OfferId, $crate::v1::AgentId, $crate::v1::TaskId, $crate::v1::ExecutorId, $crate::v1::ContainerId, $crate::v1::ResourceProviderId, $crate::v1::OperationId, $crate::v1::TimeInfo, $crate::v1::DurationInfo, $crate::v1::Address, $crate::v1::Url, $crate::v1::Unavailability, $crate::v1::MachineId, $crate::v1::MachineInfo, $crate::v1::DrainConfig, $crate::v1::DrainInfo, $crate::v1::FrameworkInfo, $crate::v1::framework_info::Capability, $crate::v1::CheckInfo, $crate::v1::check_info::Command, $crate::v1::check_info::Http, $crate::v1::check_info::Tcp, $crate::v1::HealthCheck, $crate::v1::health_check::HttpCheckInfo, $crate::v1::health_check::TcpCheckInfo, $crate::v1::KillPolicy, $crate::v1::CommandInfo, $crate::v1::command_info::Uri, $crate::v1::ExecutorInfo, $crate::v1::DomainInfo, $crate::v1::domain_info::FaultDomain, $crate::v1::domain_info::fault_domain::RegionInfo, $crate::v1::domain_info::fault_domain::ZoneInfo, $crate::v1::MasterInfo, $crate::v1::master_info::Capability, $crate::v1::AgentInfo, $crate::v1::agent_info::Capability, $crate::v1::CsiPluginContainerInfo, $crate::v1::CsiPluginInfo, $crate::v1::ResourceProviderInfo, $crate::v1::resource_provider_info::Storage, $crate::v1::Value, $crate::v1::value::Scalar, $crate::v1::value::Range, $crate::v1::value::Ranges, $crate::v1::value::Set, $crate::v1::value::Text, $crate::v1::Attribute, $crate::v1::Resource, $crate::v1::resource::AllocationInfo, $crate::v1::resource::ReservationInfo, $crate::v1::resource::DiskInfo, $crate::v1::resource::disk_info::Persistence, $crate::v1::resource::disk_info::Source, $crate::v1::resource::disk_info::source::Path, $crate::v1::resource::disk_info::source::Mount, $crate::v1::resource::RevocableInfo, $crate::v1::resource::SharedInfo, $crate::v1::TrafficControlStatistics, $crate::v1::IpStatistics, $crate::v1::IcmpStatistics, $crate::v1::TcpStatistics, $crate::v1::UdpStatistics, $crate::v1::SnmpStatistics, $crate::v1::DiskStatistics, $crate::v1::ResourceStatistics, $crate::v1::ResourceUsage, $crate::v1::resource_usage::Executor, $crate::v1::resource_usage::executor::Task, $crate::v1::PerfStatistics, $crate::v1::Request, $crate::v1::Offer, $crate::v1::offer::Operation, $crate::v1::offer::operation::Launch, $crate::v1::offer::operation::LaunchGroup, $crate::v1::offer::operation::Reserve, $crate::v1::offer::operation::Unreserve, $crate::v1::offer::operation::Create, $crate::v1::offer::operation::Destroy, $crate::v1::offer::operation::CreateVolume, $crate::v1::offer::operation::DestroyVolume, $crate::v1::offer::operation::CreateBlock, $crate::v1::offer::operation::DestroyBlock, $crate::v1::offer::operation::GrowVolume, $crate::v1::offer::operation::ShrinkVolume, $crate::v1::offer::operation::CreateDisk, $crate::v1::offer::operation::DestroyDisk, $crate::v1::InverseOffer, $crate::v1::TaskInfo, $crate::v1::TaskGroupInfo, $crate::v1::Task, $crate::v1::TaskResourceLimitation, $crate::v1::Uuid, $crate::v1::Operation, $crate::v1::OperationStatus, $crate::v1::CheckStatusInfo, $crate::v1::check_status_info::Command, $crate::v1::check_status_info::Http, $crate::v1::check_status_info::Tcp, $crate::v1::TaskStatus, $crate::v1::Filters, $crate::v1::Environment, $crate::v1::environment::Variable, $crate::v1::Parameter, $crate::v1::Parameters, $crate::v1::Credential, $crate::v1::Credentials, $crate::v1::Secret, $crate::v1::secret::Reference, $crate::v1::secret::Value, $crate::v1::RateLimit, $crate::v1::RateLimits, $crate::v1::Image, $crate::v1::image::Appc, $crate::v1::image::Docker, $crate::v1::MountPropagation, $crate::v1::Volume, $crate::v1::volume::Source, $crate::v1::volume::source::DockerVolume, $crate::v1::volume::source::HostPath, $crate::v1::volume::source::SandboxPath, $crate::v1::volume::source::CsiVolume, $crate::v1::volume::source::csi_volume::VolumeCapability, $crate::v1::volume::source::csi_volume::volume_capability::BlockVolume, $crate::v1::volume::source::csi_volume::volume_capability::MountVolume, $crate::v1::volume::source::csi_volume::volume_capability::AccessMode, $crate::v1::volume::source::csi_volume::StaticProvisioning, $crate::v1::NetworkInfo, $crate::v1::network_info::IpAddress, $crate::v1::network_info::PortMapping, $crate::v1::CapabilityInfo, $crate::v1::LinuxInfo, $crate::v1::RLimitInfo, $crate::v1::r_limit_info::RLimit, $crate::v1::TtyInfo, $crate::v1::tty_info::WindowSize, $crate::v1::ContainerInfo, $crate::v1::container_info::DockerInfo, $crate::v1::container_info::docker_info::PortMapping, $crate::v1::container_info::MesosInfo, $crate::v1::ContainerStatus, $crate::v1::CgroupInfo, $crate::v1::cgroup_info::Blkio, $crate::v1::cgroup_info::blkio::Value, $crate::v1::cgroup_info::blkio::Cfq, $crate::v1::cgroup_info::blkio::cfq::Statistics, $crate::v1::cgroup_info::blkio::Throttling, $crate::v1::cgroup_info::blkio::throttling::Statistics, $crate::v1::cgroup_info::blkio::Statistics, $crate::v1::cgroup_info::NetCls, $crate::v1::Labels, $crate::v1::Label, $crate::v1::Port, $crate::v1::Ports, $crate::v1::DiscoveryInfo, $crate::v1::WeightInfo, $crate::v1::VersionInfo, $crate::v1::Flag, $crate::v1::Role, $crate::v1::Metric, $crate::v1::FileInfo, $crate::v1::Device, $crate::v1::device::Number, $crate::v1::DeviceAccess, $crate::v1::device_access::Access, $crate::v1::DeviceWhitelist, $crate::v1::SeccompInfo, $crate::v1::OfferFilters, $crate::v1::offer_filters::ResourceQuantities, $crate::v1::offer_filters::MinAllocatableResources, $crate::v1::CsiPluginEndpoint, $crate::v1::agent::Call, $crate::v1::agent::call::GetMetrics, $crate::v1::agent::call::SetLoggingLevel, $crate::v1::agent::call::ListFiles, $crate::v1::agent::call::ReadFile, $crate::v1::agent::call::GetContainers, $crate::v1::agent::call::LaunchNestedContainer, $crate::v1::agent::call::WaitNestedContainer, $crate::v1::agent::call::KillNestedContainer, $crate::v1::agent::call::RemoveNestedContainer, $crate::v1::agent::call::LaunchNestedContainerSession, $crate::v1::agent::call::AttachContainerInput, $crate::v1::agent::call::AttachContainerOutput, $crate::v1::agent::call::LaunchContainer, $crate::v1::agent::call::WaitContainer, $crate::v1::agent::call::KillContainer, $crate::v1::agent::call::RemoveContainer, $crate::v1::agent::call::AddResourceProviderConfig, $crate::v1::agent::call::UpdateResourceProviderConfig, $crate::v1::agent::call::RemoveResourceProviderConfig, $crate::v1::agent::call::MarkResourceProviderGone, $crate::v1::agent::call::PruneImages, $crate::v1::agent::Response, $crate::v1::agent::response::GetHealth, $crate::v1::agent::response::GetFlags, $crate::v1::agent::response::GetVersion, $crate::v1::agent::response::GetMetrics, $crate::v1::agent::response::GetLoggingLevel, $crate::v1::agent::response::ListFiles, $crate::v1::agent::response::ReadFile, $crate::v1::agent::response::GetState, $crate::v1::agent::response::GetContainers, $crate::v1::agent::response::get_containers::Container, $crate::v1::agent::response::GetFrameworks, $crate::v1::agent::response::get_frameworks::Framework, $crate::v1::agent::response::GetExecutors, $crate::v1::agent::response::get_executors::Executor, $crate::v1::agent::response::GetTasks, $crate::v1::agent::response::GetAgent, $crate::v1::agent::response::GetResourceProviders, $crate::v1::agent::response::get_resource_providers::ResourceProvider, $crate::v1::agent::response::GetOperations, $crate::v1::agent::response::WaitNestedContainer, $crate::v1::agent::response::WaitContainer, $crate::v1::agent::ProcessIo, $crate::v1::agent::process_io::Data, $crate::v1::agent::process_io::Control, $crate::v1::agent::process_io::control::Heartbeat, $crate::v1::allocator::InverseOfferStatus, $crate::v1::executor::Event, $crate::v1::executor::event::Subscribed, $crate::v1::executor::event::Launch, $crate::v1::executor::event::LaunchGroup, $crate::v1::executor::event::Kill, $crate::v1::executor::event::Acknowledged, $crate::v1::executor::event::Message, $crate::v1::executor::event::Error, $crate::v1::executor::Call, $crate::v1::executor::call::Subscribe, $crate::v1::executor::call::Update, $crate::v1::executor::call::Message, $crate::v1::maintenance::Window, $crate::v1::maintenance::Schedule, $crate::v1::maintenance::ClusterStatus, $crate::v1::maintenance::cluster_status::DrainingMachine, $crate::v1::quota::QuotaInfo, $crate::v1::quota::QuotaRequest, $crate::v1::quota::QuotaStatus, $crate::v1::quota::QuotaConfig, $crate::v1::scheduler::Event, $crate::v1::scheduler::event::Subscribed, $crate::v1::scheduler::event::Offers, $crate::v1::scheduler::event::InverseOffers, $crate::v1::scheduler::event::Rescind, $crate::v1::scheduler::event::RescindInverseOffer, $crate::v1::scheduler::event::Update, $crate::v1::scheduler::event::UpdateOperationStatus, $crate::v1::scheduler::event::Message, $crate::v1::scheduler::event::Failure, $crate::v1::scheduler::event::Error, $crate::v1::scheduler::Response, $crate::v1::scheduler::response::ReconcileOperations, $crate::v1::scheduler::Call, $crate::v1::scheduler::call::Subscribe, $crate::v1::scheduler::call::Accept, $crate::v1::scheduler::call::Decline, $crate::v1::scheduler::call::AcceptInverseOffers, $crate::v1::scheduler::call::DeclineInverseOffers, $crate::v1::scheduler::call::Revive, $crate::v1::scheduler::call::Kill, $crate::v1::scheduler::call::Shutdown, $crate::v1::scheduler::call::Acknowledge, $crate::v1::scheduler::call::AcknowledgeOperationStatus, $crate::v1::scheduler::call::Reconcile, $crate::v1::scheduler::call::reconcile::Task, $crate::v1::scheduler::call::ReconcileOperations, $crate::v1::scheduler::call::reconcile_operations::Operation, $crate::v1::scheduler::call::Message, $crate::v1::scheduler::call::Request, $crate::v1::scheduler::call::Suppress, $crate::v1::scheduler::call::UpdateFramework, $crate::v1::scheduler::AttributeConstraint, $crate::v1::scheduler::attribute_constraint::Selector, $crate::v1::scheduler::attribute_constraint::Predicate, $crate::v1::scheduler::attribute_constraint::predicate::Exists, $crate::v1::scheduler::attribute_constraint::predicate::NotExists, $crate::v1::scheduler::attribute_constraint::predicate::TextEquals, $crate::v1::scheduler::attribute_constraint::predicate::TextNotEquals, $crate::v1::scheduler::attribute_constraint::predicate::TextMatches, $crate::v1::scheduler::attribute_constraint::predicate::TextNotMatches, $crate::v1::scheduler::OfferConstraints, $crate::v1::scheduler::offer_constraints::RoleConstraints, $crate::v1::scheduler::offer_constraints::role_constraints::Group, $crate::v1::master::Call, $crate::v1::master::call::GetMetrics, $crate::v1::master::call::SetLoggingLevel, $crate::v1::master::call::ListFiles, $crate::v1::master::call::ReadFile, $crate::v1::master::call::UpdateWeights, $crate::v1::master::call::ReserveResources, $crate::v1::master::call::UnreserveResources, $crate::v1::master::call::CreateVolumes, $crate::v1::master::call::DestroyVolumes, $crate::v1::master::call::GrowVolume, $crate::v1::master::call::ShrinkVolume, $crate::v1::master::call::UpdateMaintenanceSchedule, $crate::v1::master::call::StartMaintenance, $crate::v1::master::call::StopMaintenance, $crate::v1::master::call::SetQuota, $crate::v1::master::call::RemoveQuota, $crate::v1::master::call::Teardown, $crate::v1::master::call::MarkAgentGone, $crate::v1::master::call::DrainAgent, $crate::v1::master::call::DeactivateAgent, $crate::v1::master::call::ReactivateAgent, $crate::v1::master::call::UpdateQuota, $crate::v1::master::Response, $crate::v1::master::response::GetHealth, $crate::v1::master::response::GetFlags, $crate::v1::master::response::GetVersion, $crate::v1::master::response::GetMetrics, $crate::v1::master::response::GetLoggingLevel, $crate::v1::master::response::ListFiles, $crate::v1::master::response::ReadFile, $crate::v1::master::response::GetState, $crate::v1::master::response::GetAgents, $crate::v1::master::response::get_agents::Agent, $crate::v1::master::response::get_agents::agent::ResourceProvider, $crate::v1::master::response::GetFrameworks, $crate::v1::master::response::get_frameworks::Framework, $crate::v1::master::response::GetExecutors, $crate::v1::master::response::get_executors::Executor, $crate::v1::master::response::GetOperations, $crate::v1::master::response::GetTasks, $crate::v1::master::response::GetRoles, $crate::v1::master::response::GetWeights, $crate::v1::master::response::GetMaster, $crate::v1::master::response::GetMaintenanceStatus, $crate::v1::master::response::GetMaintenanceSchedule, $crate::v1::master::response::GetQuota, $crate::v1::master::Event, $crate::v1::master::event::Subscribed, $crate::v1::master::event::TaskAdded, $crate::v1::master::event::TaskUpdated, $crate::v1::master::event::FrameworkAdded, $crate::v1::master::event::FrameworkUpdated, $crate::v1::master::event::FrameworkRemoved, $crate::v1::master::event::AgentAdded, $crate::v1::master::event::AgentRemoved, $crate::v1::resource_provider::Event, $crate::v1::resource_provider::event::Subscribed, $crate::v1::resource_provider::event::ApplyOperation, $crate::v1::resource_provider::event::PublishResources, $crate::v1::resource_provider::event::AcknowledgeOperationStatus, $crate::v1::resource_provider::event::ReconcileOperations, $crate::v1::resource_provider::Call, $crate::v1::resource_provider::call::Subscribe, $crate::v1::resource_provider::call::UpdateOperationStatus, $crate::v1::resource_provider::call::UpdateState, $crate::v1::resource_provider::call::UpdatePublishResourcesStatus, $crate::csi::v1::GetPluginInfoRequest, $crate::csi::v1::GetPluginInfoResponse, $crate::csi::v1::GetPluginCapabilitiesRequest, $crate::csi::v1::GetPluginCapabilitiesResponse, $crate::csi::v1::PluginCapability, $crate::csi::v1::plugin_capability::Service, $crate::csi::v1::plugin_capability::VolumeExpansion, $crate::csi::v1::ProbeRequest, $crate::csi::v1::ProbeResponse, $crate::csi::v1::CreateVolumeRequest, $crate::csi::v1::VolumeContentSource, $crate::csi::v1::volume_content_source::SnapshotSource, $crate::csi::v1::volume_content_source::VolumeSource, $crate::csi::v1::CreateVolumeResponse, $crate::csi::v1::VolumeCapability, $crate::csi::v1::volume_capability::BlockVolume, $crate::csi::v1::volume_capability::MountVolume, $crate::csi::v1::volume_capability::AccessMode, $crate::csi::v1::CapacityRange, $crate::csi::v1::Volume, $crate::csi::v1::TopologyRequirement, $crate::csi::v1::Topology, $crate::csi::v1::DeleteVolumeRequest, $crate::csi::v1::DeleteVolumeResponse, $crate::csi::v1::ControllerPublishVolumeRequest, $crate::csi::v1::ControllerPublishVolumeResponse, $crate::csi::v1::ControllerUnpublishVolumeRequest, $crate::csi::v1::ControllerUnpublishVolumeResponse, $crate::csi::v1::ValidateVolumeCapabilitiesRequest, $crate::csi::v1::ValidateVolumeCapabilitiesResponse, $crate::csi::v1::validate_volume_capabilities_response::Confirmed, $crate::csi::v1::ListVolumesRequest, $crate::csi::v1::ListVolumesResponse, $crate::csi::v1::list_volumes_response::VolumeStatus, $crate::csi::v1::list_volumes_response::Entry, $crate::csi::v1::GetCapacityRequest, $crate::csi::v1::GetCapacityResponse, $crate::csi::v1::VolumeCondition, $crate::csi::v1::ControllerGetCapabilitiesRequest, $crate::csi::v1::ControllerGetCapabilitiesResponse, $crate::csi::v1::ControllerServiceCapability, $crate::csi::v1::controller_service_capability::Rpc, $crate::csi::v1::CreateSnapshotRequest, $crate::csi::v1::CreateSnapshotResponse, $crate::csi::v1::Snapshot, $crate::csi::v1::DeleteSnapshotRequest, $crate::csi::v1::DeleteSnapshotResponse, $crate::csi::v1::ListSnapshotsRequest, $crate::csi::v1::ListSnapshotsResponse, $crate::csi::v1::list_snapshots_response::Entry, $crate::csi::v1::ControllerExpandVolumeRequest, $crate::csi::v1::ControllerExpandVolumeResponse, $crate::csi::v1::NodeStageVolumeRequest, $crate::csi::v1::NodeStageVolumeResponse, $crate::csi::v1::NodeUnstageVolumeRequest, $crate::csi::v1::NodeUnstageVolumeResponse, $crate::csi::v1::NodePublishVolumeRequest, $crate::csi::v1::NodePublishVolumeResponse, $crate::csi::v1::NodeUnpublishVolumeRequest, $crate::csi::v1::NodeUnpublishVolumeResponse, $crate::csi::v1::NodeGetVolumeStatsRequest, $crate::csi::v1::NodeGetVolumeStatsResponse, $crate::csi::v1::VolumeUsage, $crate::csi::v1::NodeGetCapabilitiesRequest, $crate::csi::v1::NodeGetCapabilitiesResponse, $crate::csi::v1::NodeServiceCapability, $crate::csi::v1::node_service_capability::Rpc, $crate::csi::v1::NodeGetInfoRequest, $crate::csi::v1::NodeGetInfoResponse, $crate::csi::v1::NodeExpandVolumeRequest, $crate::csi::v1::NodeExpandVolumeResponse, $crate::csi::v0_1::GetSupportedVersionsRequest, $crate::csi::v0_1::GetSupportedVersionsResponse, $crate::csi::v0_1::Version, $crate::csi::v0_1::GetPluginInfoRequest, $crate::csi::v0_1::GetPluginInfoResponse, $crate::csi::v0_1::CreateVolumeRequest, $crate::csi::v0_1::CreateVolumeResponse, $crate::csi::v0_1::VolumeCapability, $crate::csi::v0_1::volume_capability::BlockVolume, $crate::csi::v0_1::volume_capability::MountVolume, $crate::csi::v0_1::volume_capability::AccessMode, $crate::csi::v0_1::CapacityRange, $crate::csi::v0_1::VolumeInfo, $crate::csi::v0_1::DeleteVolumeRequest, $crate::csi::v0_1::DeleteVolumeResponse, $crate::csi::v0_1::ControllerPublishVolumeRequest, $crate::csi::v0_1::ControllerPublishVolumeResponse, $crate::csi::v0_1::ControllerUnpublishVolumeRequest, $crate::csi::v0_1::ControllerUnpublishVolumeResponse, $crate::csi::v0_1::ValidateVolumeCapabilitiesRequest, $crate::csi::v0_1::ValidateVolumeCapabilitiesResponse, $crate::csi::v0_1::ListVolumesRequest, $crate::csi::v0_1::ListVolumesResponse, $crate::csi::v0_1::list_volumes_response::Entry, $crate::csi::v0_1::GetCapacityRequest, $crate::csi::v0_1::GetCapacityResponse, $crate::csi::v0_1::ControllerProbeRequest, $crate::csi::v0_1::ControllerProbeResponse, $crate::csi::v0_1::ControllerGetCapabilitiesRequest, $crate::csi::v0_1::ControllerGetCapabilitiesResponse, $crate::csi::v0_1::ControllerServiceCapability, $crate::csi::v0_1::controller_service_capability::Rpc, $crate::csi::v0_1::NodePublishVolumeRequest, $crate::csi::v0_1::NodePublishVolumeResponse, $crate::csi::v0_1::NodeUnpublishVolumeRequest, $crate::csi::v0_1::NodeUnpublishVolumeResponse, $crate::csi::v0_1::GetNodeIdRequest, $crate::csi::v0_1::GetNodeIdResponse, $crate::csi::v0_1::NodeProbeRequest, $crate::csi::v0_1::NodeProbeResponse, $crate::csi::v0_1::NodeGetCapabilitiesRequest, $crate::csi::v0_1::NodeGetCapabilitiesResponse, $crate::csi::v0_1::NodeServiceCapability, $crate::csi::v0_1::node_service_capability::Rpc, $crate::csi::v0_2::GetPluginInfoRequest, $crate::csi::v0_2::GetPluginInfoResponse, $crate::csi::v0_2::GetPluginCapabilitiesRequest, $crate::csi::v0_2::GetPluginCapabilitiesResponse, $crate::csi::v0_2::PluginCapability, $crate::csi::v0_2::plugin_capability::Service, $crate::csi::v0_2::ProbeRequest, $crate::csi::v0_2::CreateVolumeRequest, $crate::csi::v0_2::CreateVolumeResponse, $crate::csi::v0_2::VolumeCapability, $crate::csi::v0_2::volume_capability::BlockVolume, $crate::csi::v0_2::volume_capability::MountVolume, $crate::csi::v0_2::volume_capability::AccessMode, $crate::csi::v0_2::CapacityRange, $crate::csi::v0_2::Volume, $crate::csi::v0_2::DeleteVolumeRequest, $crate::csi::v0_2::DeleteVolumeResponse, $crate::csi::v0_2::ControllerPublishVolumeRequest, $crate::csi::v0_2::ControllerPublishVolumeResponse, $crate::csi::v0_2::ControllerUnpublishVolumeRequest, $crate::csi::v0_2::ControllerUnpublishVolumeResponse, $crate::csi::v0_2::ValidateVolumeCapabilitiesRequest, $crate::csi::v0_2::ListVolumesRequest, $crate::csi::v0_2::ListVolumesResponse, $crate::csi::v0_2::list_volumes_response::Entry, $crate::csi::v0_2::GetCapacityRequest, $crate::csi::v0_2::GetCapacityResponse, $crate::csi::v0_2::ControllerGetCapabilitiesRequest, $crate::csi::v0_2::ControllerGetCapabilitiesResponse, $crate::csi::v0_2::ControllerServiceCapability, $crate::csi::v0_2::controller_service_capability::Rpc, $crate::csi::v0_2::NodeStageVolumeRequest, $crate::csi::v0_2::NodeStageVolumeResponse, $crate::csi::v0_2::NodeUnstageVolumeRequest, $crate::csi::v0_2::NodeUnstageVolumeResponse, $crate::csi::v0_2::NodePublishVolumeRequest, $crate::csi::v0_2::NodePublishVolumeResponse, $crate::csi::v0_2::NodeUnpublishVolumeRequest, $crate::csi::v0_2::NodeUnpublishVolumeResponse, $crate::csi::v0_2::NodeGetCapabilitiesRequest, $crate::csi::v0_2::NodeGetCapabilitiesResponse, $crate::csi::v0_2::NodeServiceCapability, $crate::csi::v0_2::node_service_capability::Rpc, $crate::csi::v0_2::NodeGetIdRequest, $crate::csi::v0_2::NodeGetIdResponse, $crate::csi::v0_2::ProbeResponse, $crate::csi::v0_2::ValidateVolumeCapabilitiesResponse, $crate::docker::spec::ImageReference, $crate::docker::spec::Config, $crate::docker::spec::config::Auth, $crate::v0::Acl, $crate::v0::acl::Entity, $crate::v0::acl::RegisterFramework, $crate::v0::acl::RunTask, $crate::v0::acl::TeardownFramework, $crate::v0::acl::ReserveResources, $crate::v0::acl::UnreserveResources, $crate::v0::acl::CreateVolume, $crate::v0::acl::DestroyVolume, $crate::v0::acl::GetQuota, $crate::v0::acl::UpdateQuota, $crate::v0::acl::ViewRole, $crate::v0::acl::UpdateWeight, $crate::v0::acl::GetEndpoint, $crate::v0::acl::ViewFramework, $crate::v0::acl::ViewTask, $crate::v0::acl::ViewExecutor, $crate::v0::acl::AccessSandbox, $crate::v0::acl::AccessMesosLog, $crate::v0::acl::ViewFlags, $crate::v0::acl::LaunchNestedContainerAsUser, $crate::v0::acl::LaunchNestedContainerUnderParentWithUser, $crate::v0::acl::LaunchNestedContainerSessionAsUser, $crate::v0::acl::LaunchNestedContainerSessionUnderParentWithUser, $crate::v0::acl::AttachContainerInput, $crate::v0::acl::AttachContainerOutput, $crate::v0::acl::KillNestedContainer, $crate::v0::acl::WaitNestedContainer, $crate::v0::acl::ViewContainer, $crate::v0::acl::RemoveNestedContainer, $crate::v0::acl::SetLogLevel, $crate::v0::acl::RegisterAgent, $crate::v0::acl::UpdateMaintenanceSchedule, $crate::v0::acl::GetMaintenanceSchedule, $crate::v0::acl::StartMaintenance, $crate::v0::acl::StopMaintenance, $crate::v0::acl::GetMaintenanceStatus, $crate::v0::acl::MarkAgentGone, $crate::v0::acl::LaunchStandaloneContainer, $crate::v0::acl::KillStandaloneContainer, $crate::v0::acl::WaitStandaloneContainer, $crate::v0::acl::RemoveStandaloneContainer, $crate::v0::acl::ViewStandaloneContainer, $crate::v0::acl::ModifyResourceProviderConfig, $crate::v0::acl::PruneImages, $crate::v0::acl::ResizeVolume, $crate::v0::acl::DestroyRawDisk, $crate::v0::acl::DrainAgent, $crate::v0::acl::DeactivateAgent, $crate::v0::acl::ReactivateAgent, $crate::v0::acl::CreateBlockDisk, $crate::v0::acl::DestroyBlockDisk, $crate::v0::acl::CreateMountDisk, $crate::v0::acl::DestroyMountDisk, $crate::v0::acl::ViewResourceProvider, $crate::v0::acl::MarkResourceProvidersGone, $crate::v0::AcLs, $crate::csi::state::VolumeState, $crate::ext::v1::Amount, $crate::ext::v1::QuotaConfig, $crate::ext::v1::DeactivatedAgent, $crate::ext::v1::Registry, $crate::ext::v1::AgentAnnouncement, $crate::ext::v1::AgentCondition, $crate::ext::v1::AgentConditionsMessage, $crate::ext::v1::RegistrationExtension, $crate::ext::v1::ConfirmationExtension, $crate::ext::v1::AgentDirectory, $crate::ext::v1::agent_directory::Agent, $crate::ext::v1::QuotaUsage, $crate::ext::v1::quota_usage::Role, $crate::ext::v1::AgentCall, $crate::ext::v1::agent_call::PruneImages, $crate::ext::v1::AgentResponse, $crate::ext::v1::agent_response::ListImages, $crate::ext::v1::agent_response::PruneImages, $crate::ext::v1::StoredImage, $crate::ext::v1::HeldLayer, $crate::ext::v1::Call, $crate::ext::v1::call::ExplainRole, $crate::ext::v1::call::UpdateQuota, $crate::ext::v1::call::PlanMaintenance, $crate::ext::v1::call::KillTask, $crate::ext::v1::call::ListTasks, $crate::ext::v1::call::ListOffers, $crate::ext::v1::Response, $crate::ext::v1::response::GetQuota, $crate::ext::v1::response::Name, $crate::ext::v1::response::ListTasks, $crate::ext::v1::response::list_tasks::Count, $crate::ext::v1::response::GetHistory, $crate::ext::v1::response::get_history::Sample, $crate::ext::v1::response::ListAbsentAgents, $crate::ext::v1::response::list_absent_agents::Agent, $crate::ext::v1::response::ListOffers, $crate::ext::v1::RoleExplanation, $crate::ext::v1::role_explanation::Quota, $crate::ext::v1::role_explanation::Framework, $crate::ext::v1::role_explanation::TreeShare, $crate::ext::v1::SchedulerResponse, $crate::ext::v1::scheduler_response::ReconcileOperations, $crate::ext::v1::EndedOperations, $crate::ext::v1::DrainAgentCall, $crate::ext::v1::drain_agent_call::Duration, $crate::ext::v1::drain_agent_call::DrainAgent, $crate::ext::v1::VolumeClaim, $crate::ext::v1::VolumeOwner, $crate::ext::v1::ClaimVolumesMessage, $crate::ext::v1::VolumesClaimedMessage, $crate::ext::v1::volumes_claimed_message::Denial, $crate::ext::v1::RegistryVolumeOwners, $crate::ext::v1::AdmitVolumeMessage, $crate::ext::v1::admit_volume_message::Volume, $crate::ext::v1::VolumeAdmittedMessage, $crate::ext::v1::UnconfirmedDestroys, $crate::ext::v1::unconfirmed_destroys::Destroy, $crate::ext::v1::HostnameExemption, $crate::ext::v1::Handover, $crate::ext::v1::RegistryHandover, $crate::ext::v1::StorageCall, $crate::ext::v1::storage_call::CreateVolume, $crate::ext::v1::storage_call::GrowVolume, $crate::ext::v1::storage_call::DestroyVolume, $crate::ext::v1::storage_call::CreateSnapshot, $crate::ext::v1::storage_call::DestroySnapshot, $crate::ext::v1::storage_call::ReleaseOwner, $crate::ext::v1::StorageResponse, $crate::ext::v1::AgentStorage, $crate::ext::v1::StorageProvider, $crate::ext::v1::StoragePool, $crate::ext::v1::StorageVolume, $crate::ext::v1::storage_volume::User, $crate::ext::v1::VolumeSnapshot, $crate::ext::v1::StorageError, $crate::ext::v1::StorageProviderExtension, $crate::ext::v1::storage_provider_extension::Request, $crate::ext::v1::CsiPluginConfig, $crate::ext::v1::csi_plugin_config::Endpoint, $crate::ext::v1::ExternalVolumes, $crate::ext::v1::external_volumes::Volume, $crate::ext::v1::FrameworkOwner, $crate::ext::v1::SecretInfo, $crate::ext::v1::StoredSecret, $crate::ext::v1::RegistryTenants, $crate::ext::v1::SecretCall, $crate::ext::v1::SecretResponse, $crate::v0::DockerTaskExecutorPrepareInfo, $crate::internal::AuthenticateMessage, $crate::internal::AuthenticationMechanismsMessage, $crate::internal::AuthenticationStartMessage, $crate::internal::AuthenticationStepMessage, $crate::internal::AuthenticationCompletedMessage, $crate::internal::AuthenticationFailedMessage, $crate::internal::AuthenticationErrorMessage, $crate::internal::slave::cni::spec::Route, $crate::internal::slave::cni::spec::Dns, $crate::internal::slave::cni::spec::IpConfig, $crate::internal::slave::cni::spec::NetworkConfig, $crate::internal::slave::cni::spec::network_config::Ipam, $crate::internal::slave::cni::spec::NetworkInfo, $crate::internal::slave::cni::spec::Error, $crate::internal::Firewall, $crate::internal::firewall::DisabledEndpointsRule, $crate::internal::ContainerDnsInfo, $crate::internal::container_dns_info::MesosInfo, $crate::internal::container_dns_info::DockerInfo, $crate::internal::container_dns_info::docker_info::Dns, $crate::internal::SlaveCapabilities, $crate::internal::ImageGcConfig, $crate::internal::log::Promise, $crate::internal::log::Action, $crate::internal::log::action::Nop, $crate::internal::log::action::Append, $crate::internal::log::action::Truncate, $crate::internal::log::Metadata, $crate::internal::log::Record, $crate::internal::log::PromiseRequest, $crate::internal::log::PromiseResponse, $crate::internal::log::WriteRequest, $crate::internal::log::WriteResponse, $crate::internal::log::LearnedMessage, $crate::internal::log::RecoverRequest, $crate::internal::log::RecoverResponse, $crate::internal::StatusUpdate, $crate::internal::StatusUpdateRecord, $crate::internal::SubmitSchedulerRequest, $crate::internal::SubmitSchedulerResponse, $crate::internal::ExecutorToFrameworkMessage, $crate::internal::FrameworkToExecutorMessage, $crate::internal::RegisterFrameworkMessage, $crate::internal::ReregisterFrameworkMessage, $crate::internal::FrameworkRegisteredMessage, $crate::internal::FrameworkReregisteredMessage, $crate::internal::UnregisterFrameworkMessage, $crate::internal::DeactivateFrameworkMessage, $crate::internal::ResourceRequestMessage, $crate::internal::ResourceOffersMessage, $crate::internal::InverseOffersMessage, $crate::internal::LaunchTasksMessage, $crate::internal::RescindResourceOfferMessage, $crate::internal::RescindInverseOfferMessage, $crate::internal::ReviveOffersMessage, $crate::internal::RunTaskMessage, $crate::internal::RunTaskGroupMessage, $crate::internal::KillTaskMessage, $crate::internal::StatusUpdateMessage, $crate::internal::StatusUpdateAcknowledgementMessage, $crate::internal::AcknowledgeOperationStatusMessage, $crate::internal::LostSlaveMessage, $crate::internal::ReconcileTasksMessage, $crate::internal::ReconcileOperationsMessage, $crate::internal::reconcile_operations_message::Operation, $crate::internal::FrameworkErrorMessage, $crate::internal::RegisterSlaveMessage, $crate::internal::ReregisterSlaveMessage, $crate::internal::SlaveRegisteredMessage, $crate::internal::SlaveReregisteredMessage, $crate::internal::UnregisterSlaveMessage, $crate::internal::MasterSlaveConnection, $crate::internal::PingSlaveMessage, $crate::internal::PongSlaveMessage, $crate::internal::ShutdownFrameworkMessage, $crate::internal::ShutdownExecutorMessage, $crate::internal::UpdateFrameworkMessage, $crate::internal::CheckpointResourcesMessage, $crate::internal::ResourceVersionUuid, $crate::internal::UpdateSlaveMessage, $crate::internal::update_slave_message::Operations, $crate::internal::update_slave_message::ResourceProvider, $crate::internal::update_slave_message::ResourceProviders, $crate::internal::UpdateOperationStatusMessage, $crate::internal::UpdateOperationStatusRecord, $crate::internal::ApplyOperationMessage, $crate::internal::ResourceProviderCallMessage, $crate::internal::ResourceProviderEventMessage, $crate::internal::RegisterExecutorMessage, $crate::internal::ExecutorRegisteredMessage, $crate::internal::ExecutorReregisteredMessage, $crate::internal::ExitedExecutorMessage, $crate::internal::ReconnectExecutorMessage, $crate::internal::ReregisterExecutorMessage, $crate::internal::ShutdownMessage, $crate::internal::Archive, $crate::internal::archive::Framework, $crate::internal::TaskHealthStatus, $crate::internal::HookExecuted, $crate::internal::DrainSlaveMessage, $crate::resource_provider::registry::ResourceProvider, $crate::resource_provider::registry::Registry, $crate::internal::Registry, $crate::internal::registry::Master, $crate::internal::registry::Slave, $crate::internal::registry::Slaves, $crate::internal::registry::UnreachableSlave, $crate::internal::registry::UnreachableSlaves, $crate::internal::registry::GoneSlave, $crate::internal::registry::GoneSlaves, $crate::internal::registry::Machine, $crate::internal::registry::Machines, $crate::internal::registry::Quota, $crate::internal::registry::Weight, $crate::internal::registry::MinimumCapability, $crate::internal::slave::docker::Image, $crate::internal::slave::docker::Images, $crate::internal::slave::DockerVolume, $crate::internal::slave::DockerVolumes, $crate::internal::state::Entry, $crate::internal::state::Operation, $crate::internal::state::operation::Snapshot, $crate::internal::state::operation::Diff, $crate::internal::state::operation::Expunge, $crate::v0::Modules, $crate::v0::modules::Library, $crate::v0::modules::library::Module, $crate::resource_provider::DiskProfileMapping, $crate::resource_provider::disk_profile_mapping::CsiManifest, $crate::resource_provider::ResourceProviderState, $crate::v0::Uri,  } };
 }

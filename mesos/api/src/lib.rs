@@ -40,7 +40,9 @@
 #![forbid(unsafe_code)]
 
 mod budget;
+mod condition;
 mod disk;
+pub mod footprint;
 mod generated;
 mod ids;
 pub mod json;

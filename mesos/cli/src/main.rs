@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod address;
+mod agent_conditions;
 mod agent_directory;
 mod aliases;
 mod api;
@@ -23,6 +24,7 @@ mod output;
 mod release;
 mod sandbox;
 mod short_id;
+mod slow_disk;
 mod stored_login;
 mod temporary;
 mod transport;

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 
+use crate::slow_disk::Watch;
+
 const PREFIX: &str = "mesos-";
 
 /// Name of the file that is locked while the directory is in use. The lock is released however the process
@@ -46,6 +48,7 @@ impl Temporary {
     /// Creates a directory in the system's temporary directory.
     pub(crate) fn make() -> anyhow::Result<Self> {
         let parent = std::env::temp_dir();
+        let _watch = Watch::of(&parent);
         remove_abandoned(&parent, PREFIX);
         Self::make_in(&parent).context("failed to create a temporary directory")
     }
@@ -63,6 +66,7 @@ impl Temporary {
     /// Creates or reuses the first of `NAME`, `NAME-2` and so on that is not in use. `parent` must have only
     /// such directories.
     pub(crate) fn named(parent: &Path, name: &str) -> io::Result<Self> {
+        let _watch = Watch::of(parent);
         stout::fs::create_dir_durable(parent)?;
         let _parent_lock = lock_parent(parent)?;
         remove_abandoned(parent, "");

@@ -7,6 +7,7 @@ use anyhow::{Context as _, bail};
 
 /// Locks a work directory until the returned file is closed or this process exits.
 pub(crate) fn lock(directory: &Path) -> anyhow::Result<File> {
+    let _watch = crate::slow_disk::Watch::of(directory);
     let path = directory.join("agent.lock");
     let failed = || format!("cannot lock '{}' in --work_dir", path.display());
     if let Err(error) = stout::fs::create_dir_durable(directory) {

@@ -2,6 +2,7 @@
 //!
 //! Screenshots are saved in `target/tmp/webui`.
 
+mod conditions;
 mod load;
 mod overview;
 mod storage;

@@ -42,6 +42,41 @@ tests:
         summary: No leading master
         description: Tasks keep running, but no new tasks launch and frameworks receive no status updates.
 
+- name: conditions of agents and a lack of inodes fire, and a disk without a fixed number of inodes does not
+  interval: 1m
+  input_series:
+  - {series: 'mesos_master_agents{job="mesos",instance="m1:5050",state="unhealthy"}', values: '2x20'}
+  - {series: 'mesos_master_agent_conditions{job="mesos",instance="m1:5050",kind="disk_full"}', values: '2x20'}
+  - {series: 'mesos_master_agent_conditions{job="mesos",instance="m1:5050",kind="oversize"}', values: '3x20'}
+  - {series: 'mesos_master_agent_conditions{job="mesos",instance="m1:5050",kind="disk_pressure"}', values: '0x20'}
+  - {series: 'mesos_process_work_dir_inodes{job="mesos",instance="a1:5051",amount="total"}', values: '1000x20'}
+  - {series: 'mesos_process_work_dir_inodes{job="mesos",instance="a1:5051",amount="free"}', values: '40x20'}
+  - {series: 'mesos_process_work_dir_inodes{job="mesos",instance="a2:5051",amount="total"}', values: '0x20'}
+  - {series: 'mesos_process_work_dir_inodes{job="mesos",instance="a2:5051",amount="free"}', values: '0x20'}
+  alert_rule_test:
+  - {eval_time: 1m, alertname: MesosAgentsUnhealthy}
+  - eval_time: 20m
+    alertname: MesosAgentsUnhealthy
+    exp_alerts:
+    - exp_labels: {severity: warning, job: mesos}
+      exp_annotations:
+        summary: 2 agents cannot start tasks
+        description: Their disks are full, failed or stalled, or they lack processes or descriptors. Run 'mesos problems'.
+  - eval_time: 20m
+    alertname: MesosAgentConditions
+    exp_alerts:
+    - exp_labels: {severity: warning, job: mesos, kind: oversize}
+      exp_annotations:
+        summary: 3 agents report oversize
+        description: They still start tasks. Run 'mesos problems'.
+  - eval_time: 20m
+    alertname: MesosInodesNearlyUsedUp
+    exp_alerts:
+    - exp_labels: {severity: warning, job: mesos, instance: "a1:5051"}
+      exp_annotations:
+        summary: a1:5051 has only 40 free inodes
+        description: Less than a tenth of the inodes of the --work_dir disk are free.
+
 - name: the lost tasks alert reports the count
   interval: 1m
   input_series:

@@ -67,6 +67,22 @@ groups:
       summary: The agent at {{ $labels.instance }} is not registered
       description: The master rejected the agent, or the agent cannot find a master. Check the agent log.
 
+  - alert: MesosAgentsUnhealthy
+    expr: sum by (job) (mesos_master_agents{state="unhealthy"}) > 0
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} agents cannot start tasks"
+      description: Their disks are full, failed or stalled, or they lack processes or descriptors. Run 'mesos problems'.
+
+  - alert: MesosAgentConditions
+    expr: sum by (job, kind) (mesos_master_agent_conditions{kind=~"disk_pressure|oversize|damaged_record"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} agents report {{ $labels.kind }}"
+      description: They still start tasks. Run 'mesos problems'.
+
   - alert: MesosTasksLost
     expr: sum by (job) (increase(mesos_master_tasks_ended_total{state=~"lost|gone|dropped"}[10m])) > 0
     labels: {severity: warning}
@@ -110,6 +126,14 @@ groups:
     annotations:
       summary: Sandboxes at {{ $labels.instance }} are deleted after {{ $value | humanizeDuration }}
       description: The --work_dir disk is so full that sandboxes are garbage collected in less than a day.
+
+  - alert: MesosInodesNearlyUsedUp
+    expr: mesos_process_work_dir_inodes{amount="free"} < ignoring (amount) 0.1 * mesos_process_work_dir_inodes{amount="total"}
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.instance }} has only {{ $value }} free inodes"
+      description: Less than a tenth of the inodes of the --work_dir disk are free.
 
   - alert: MesosCertificateOverdue
     expr: mesos_security_certificate_overdue == 1

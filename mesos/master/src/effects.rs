@@ -143,9 +143,23 @@ impl MasterProcess {
     fn send_to_agent(&self, cx: &Context<Self>, to: ConnectionId, message: &ToAgent) {
         if let Some(Peer::Process { pid, .. }) = self.peers.get(to) {
             audit_launch(message, pid);
-            let (name, bytes) = message.to_wire();
+            let (name, mut bytes) = message.to_wire();
+            if self.confirms_announcement(message) {
+                let extension = mesos_api::ext::v1::ConfirmationExtension { accepts_conditions: Some(true) };
+                bytes.extend(mesos_api::protobuf::encode(&extension));
+            }
             cx.send_raw(pid, name, bytes);
         }
+    }
+
+    /// Returns whether a message confirms a registration that had an announcement.
+    fn confirms_announcement(&self, message: &ToAgent) -> bool {
+        let id = match message {
+            ToAgent::Registered(message) => &message.slave_id,
+            ToAgent::Reregistered(message) => &message.slave_id,
+            _ => return false,
+        };
+        self.cluster.state().agent(id).is_some_and(|agent| agent.announcement.is_some())
     }
 
     fn watch_agent(&mut self, cx: &mut Context<Self>, agent: AgentId, connection: ConnectionId) {

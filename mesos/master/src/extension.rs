@@ -1,6 +1,7 @@
 //! The extension API at `/api/ext/v1`, which provides calls that Apache Mesos does not have.
 
 mod agents;
+pub(crate) mod conditions;
 pub(crate) mod directory;
 pub(crate) mod explanation;
 mod history;

@@ -186,6 +186,7 @@ const AGENTS: &[(&str, Agents)] = &[
     ("master/slaves_disconnected", |totals| totals.agents - totals.agents_connected),
     ("master/slaves_active", |totals| totals.agents_active),
     ("master/slaves_inactive", |totals| totals.agents - totals.agents_active),
+    ("master/slaves_unhealthy", |totals| totals.agents_unhealthy),
 ];
 
 /// A function that computes a gauge from the amounts of one resource.
@@ -212,6 +213,13 @@ fn gauges(registry: &Registry, master: &Pid<MasterProcess>) -> Vec<PullGauge> {
     for (path, agents) in AGENTS {
         let reading = move |view| async move { Some(count(agents(Totals::of(&view).await?))) };
         gauges.extend(gauge(registry, master, path, reading));
+    }
+    for kind in mesos_api::ext::v1::agent_condition::Kind::KNOWN {
+        let reading = move |view| async move {
+            Some(count(Totals::of(&view).await?.conditions.get(&kind).copied().unwrap_or(0)))
+        };
+        let path = format!("master/conditions/{}", kind.as_str_name().to_lowercase());
+        gauges.extend(gauge(registry, master, &path, reading));
     }
     for (index, name) in SUMMED.into_iter().enumerate() {
         for (kind, sum) in SUMS {

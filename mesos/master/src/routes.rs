@@ -202,6 +202,11 @@ fn install_master_status(cx: &mut Context<MasterProcess>) {
         .help("Returns the ID and PID of this master, and the PID of the leader, as JSON.");
     serve(cx, route, connectivity::leader);
 
+    let route = read_only("agent-conditions")
+        .operations(&[get_json("AgentConditions")])
+        .help("Returns the agents that report a condition, such as a full disk, as JSON.");
+    serve(cx, route, extension::conditions::endpoint);
+
     let route = read_only("connection-failures")
         .operations(&[get_json("ConnectionFailures")])
         .help("Returns the agents and drivers that the master cannot connect to, as JSON.");

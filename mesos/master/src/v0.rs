@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use libprocess::{Context, Upid, WireMessage};
 use mesos_api::ext::v1::{
-    AdmitVolumeMessage, ClaimVolumesMessage, VolumeAdmittedMessage, VolumesClaimedMessage,
+    AdmitVolumeMessage, AgentConditionsMessage, ClaimVolumesMessage, VolumeAdmittedMessage,
+    VolumesClaimedMessage,
 };
 use mesos_api::internal::{
     AuthenticateMessage, DeactivateFrameworkMessage, ExecutorToFrameworkMessage, ExitedExecutorMessage,
@@ -151,6 +152,9 @@ fn install_agent_reports(cx: &mut Context<MasterProcess>) {
     });
     on(cx, |master, cx, from, message: UpdateOperationStatusMessage| {
         master.agent_message(cx, from, FromAgent::OperationUpdate(message));
+    });
+    on(cx, |master, cx, from, message: AgentConditionsMessage| {
+        master.agent_message(cx, from, FromAgent::Conditions(message));
     });
 }
 

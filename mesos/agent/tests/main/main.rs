@@ -7,6 +7,7 @@ mod apache_masters;
 mod attach;
 mod disk;
 mod fixture;
+mod health;
 mod http_api;
 mod interrupted_launch;
 mod leader_changes;
@@ -30,6 +31,7 @@ fn main() -> ExitCode {
             recovery::tests(),
             interrupted_launch::tests(),
             disk::tests(),
+            health::tests(),
             http_api::tests(),
             attach::tests(),
             v0_executors::tests(),

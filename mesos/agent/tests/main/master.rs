@@ -1,6 +1,7 @@
 //! A fake master that sends messages for the test and records the ones it receives.
 
 use libprocess::{Context, Node, Pid, Process, Upid, WireMessage};
+use mesos_api::ext::v1::{AgentCondition, AgentConditionsMessage};
 use mesos_api::internal::{
     ExecutorToFrameworkMessage, ExitedExecutorMessage, MasterSlaveConnection, PongSlaveMessage,
     RegisterSlaveMessage, ReregisterSlaveMessage, SlaveRegisteredMessage, SlaveReregisteredMessage,
@@ -21,6 +22,7 @@ pub(crate) enum Received {
     Exited(ExitedExecutorMessage),
     Message(ExecutorToFrameworkMessage),
     Pong,
+    Conditions(Vec<AgentCondition>),
 }
 
 pub(crate) struct Master {
@@ -48,6 +50,7 @@ impl Process for MasterProcess {
         on(cx, |message: StatusUpdateMessage| Received::Update(message.update));
         on(cx, Received::Exited);
         on(cx, Received::Message);
+        on(cx, |message: AgentConditionsMessage| Received::Conditions(message.conditions));
         on(cx, |_: PongSlaveMessage| Received::Pong);
     }
 }

@@ -9,8 +9,10 @@ use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::master::response::get_frameworks::Framework;
 use mesos_api::v1::{DrainState, Resource, Task, master};
 use mesos_resources::Resources;
+use serde_json::Value;
 
 use super::agent_name;
+use crate::agent_conditions::{self, Conditions};
 use crate::api::Api;
 use crate::args::{List, ListAll, Master};
 use crate::connection_failures::{self, ConnectionFailure};
@@ -56,12 +58,13 @@ pub(super) async fn state(args: &Master) -> anyhow::Result<Vec<u8>> {
 }
 
 /// Returns the `ACTIVE` column: whether the agent can run new tasks and, if not, why.
-fn activity(agent: &Agent, failures: &[ConnectionFailure]) -> &'static str {
+fn activity(agent: &Agent, failures: &[ConnectionFailure], conditions: &Conditions) -> &'static str {
     let is_own = |failure: &ConnectionFailure| {
         failure.pid == agent.pid() && failure.hostname.as_ref() == Some(&agent.agent_info.hostname)
     };
     match agent.drain_info.map(|drain| drain.state()) {
         _ if agent.active && failures.iter().any(is_own) => "no",
+        _ if agent.active && conditions.obstacle(names::agent_id(agent)).is_some() => "unhealthy",
         _ if agent.active => "yes",
         Some(DrainState::Draining) => "draining",
         Some(DrainState::Drained) => "drained",
@@ -70,32 +73,58 @@ fn activity(agent: &Agent, failures: &[ConnectionFailure]) -> &'static str {
     }
 }
 
-/// Lists the registered agents, and warns of those that the master cannot connect to.
+/// Lists the registered agents, and warns of their conditions and of those that the master cannot connect to.
 pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
     let api = Api::master(&args.master).await?;
     if args.json {
         let listing = raw(&args.master, master::Call::get_agents()).await?;
-        connection_failures_of(&api).await.iter().for_each(|failure| note(&warning(failure)));
-        return Ok(listing);
+        let (failures, conditions) = troubles(&api).await;
+        warnings(&failures, &conditions).for_each(|warning| note(&warning));
+        return with_conditions(listing, &conditions);
     }
     let agents = agent_name::agents(&api).await?;
-    let failures = connection_failures_of(&api).await;
+    let (failures, conditions) = troubles(&api).await;
     if !is_for_terminal(args) {
-        failures.iter().for_each(|failure| note(&warning(failure)));
-        return Ok(agents_for_scripts(agents, &failures).into_bytes());
+        warnings(&failures, &conditions).for_each(|warning| note(&warning));
+        return Ok(agents_for_scripts(agents, &failures, &conditions).into_bytes());
     }
     // The warnings are part of the screen that --watch redraws.
-    let mut screen = terminal::agents(agents, &failures);
-    for failure in &failures {
-        screen.push_str(&warning(failure));
+    let mut screen = terminal::agents(agents, &failures, &conditions);
+    for warning in warnings(&failures, &conditions) {
+        screen.push_str(&warning);
         screen.push('\n');
     }
     Ok(screen.into_bytes())
 }
 
-/// The listing does not depend on this endpoint, which a firewall rule or a proxy may block.
-async fn connection_failures_of(master: &Api) -> Vec<ConnectionFailure> {
-    connection_failures::fetch(master).await.unwrap_or_default()
+/// The listing does not depend on these endpoints, which a firewall rule or a proxy may block.
+async fn troubles(master: &Api) -> (Vec<ConnectionFailure>, Conditions) {
+    let (failures, conditions) = tokio::join!(connection_failures::fetch(master), Conditions::fetch(master));
+    (failures.unwrap_or_default(), conditions.unwrap_or_default())
+}
+
+/// Adds the field `conditions` to each agent that has any, in the master's JSON response.
+fn with_conditions(listing: Vec<u8>, conditions: &Conditions) -> anyhow::Result<Vec<u8>> {
+    if conditions.iter().next().is_none() {
+        return Ok(listing);
+    }
+    let mut response: Value = serde_json::from_slice(&listing)?;
+    let agents = response.pointer_mut("/get_agents/agents").and_then(Value::as_array_mut);
+    for agent in agents.into_iter().flatten() {
+        let own = conditions.of(agent["agent_info"]["id"]["value"].as_str().unwrap_or_default());
+        if !own.is_empty() {
+            let values = own.iter().map(|it| serde_json::from_str::<Value>(&mesos_api::json::to_string(it)));
+            agent["conditions"] = values.collect::<Result<_, _>>()?;
+        }
+    }
+    Ok(format!("{response}\n").into())
+}
+
+fn warnings(failures: &[ConnectionFailure], conditions: &Conditions) -> impl Iterator<Item = String> {
+    let of_conditions = conditions.iter().map(|(agent, condition)| {
+        plain(&format!("warning: agent {}: {}", agent.hostname(), agent_conditions::describe(condition)))
+    });
+    failures.iter().map(warning).chain(of_conditions)
 }
 
 fn warning(failure: &ConnectionFailure) -> String {
@@ -105,9 +134,9 @@ fn warning(failure: &ConnectionFailure) -> String {
     plain(&format!("warning: the master cannot connect to {peer} at {address}: {reason}; {fix}"))
 }
 
-fn agents_for_scripts(agents: Vec<Agent>, failures: &[ConnectionFailure]) -> String {
+fn agents_for_scripts(agents: Vec<Agent>, failures: &[ConnectionFailure], conditions: &Conditions) -> String {
     let row = |agent: Agent| {
-        let activity = activity(&agent, failures);
+        let activity = activity(&agent, failures, conditions);
         [
             plain(&agent.agent_info.id.unwrap_or_default().value),
             plain(&agent.agent_info.hostname),

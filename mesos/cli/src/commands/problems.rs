@@ -20,6 +20,7 @@ use tokio::time::timeout;
 use super::agent_name::absent_agents;
 use super::job::{Client, job_frameworks};
 use super::security::check::{abbreviate, access};
+use crate::agent_conditions::{Conditions, describe};
 use crate::api::Api;
 use crate::args::job::Server;
 use crate::output::{plain, table};
@@ -131,6 +132,16 @@ async fn of_agents(master: &Api, agents: &[Agent]) -> Result<Vec<Problem>> {
     for agent in agents.iter().filter(|it| !it.active && !it.deactivated() && it.drain_info.is_none()) {
         let reason = "it has lost its connection to the master, and gets no new tasks";
         problems.push(Problem::new("agent", &agent.agent_info.hostname, "disconnected", reason));
+    }
+    match Conditions::fetch(master).await {
+        Ok(conditions) => problems.extend(conditions.iter().map(|(agent, condition)| {
+            let state = if condition.prevents_launches() { "unhealthy" } else { "warning" };
+            Problem::new("agent", agent.hostname(), state, &describe(condition))
+        })),
+        Err(error) => {
+            let reason = format!("cannot read the conditions of the agents: {error:#}");
+            problems.push(Problem::new("agent", "-", "unchecked", &reason));
+        }
     }
     Ok(problems)
 }

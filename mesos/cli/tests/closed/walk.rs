@@ -15,12 +15,13 @@ use crate::harness::{Cluster, Connection, Daemon, command_task, finish, get, get
 const MESSAGES: &str = include_str!("../../../api/tests/wire/v0-messages.tsv");
 
 /// The messages that Mesos 1.5 does not have.
-const LATER_MESSAGES: [&str; 6] = [
+const LATER_MESSAGES: [&str; 7] = [
     "mesos.internal.DrainSlaveMessage",
     "mesos.ext.v1.VolumesClaimedMessage",
     "mesos.ext.v1.ClaimVolumesMessage",
     "mesos.ext.v1.VolumeAdmittedMessage",
     "mesos.ext.v1.AdmitVolumeMessage",
+    "mesos.ext.v1.AgentConditionsMessage",
     "UnknownMessage",
 ];
 

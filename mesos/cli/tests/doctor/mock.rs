@@ -101,7 +101,11 @@ impl Mock {
     fn api_response(&self, address: &str) -> Vec<u8> {
         let master_info = MasterInfo { pid: Some(format!("master@{address}")), ..MasterInfo::default() };
         let agents = self.agents.iter().enumerate().map(|(number, pid)| Agent {
-            agent_info: AgentInfo { hostname: format!("host{number}"), ..AgentInfo::default() },
+            agent_info: AgentInfo {
+                id: Some(format!("S{number}").as_str().into()),
+                hostname: format!("host{number}"),
+                ..AgentInfo::default()
+            },
             active: true,
             pid: Some(pid.clone()),
             ..Agent::default()

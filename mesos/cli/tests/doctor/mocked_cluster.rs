@@ -126,6 +126,29 @@ fn same_finding_of_many_agents_is_one_line() {
 }
 
 #[test]
+fn conditions_of_agents_and_a_lack_of_inodes_are_reported() {
+    let Some(sandbox) = Sandbox::new() else { return };
+    let conditions = json!([
+        {"kind": "DISK_STALLED", "subject": "/work", "message": "no response", "prevents_launches": true},
+        {"kind": "DAMAGED_RECORD", "subject": "volume v"},
+        {"kind": "OVERSIZE", "subject": "task t"},
+    ]);
+    let affected = json!([{"agent_id": {"value": "S1"}, "hostname": "host1", "conditions": conditions}]);
+    let few_inodes = Mock::healthy()
+        .with_metric("process/work_dir_total_inodes", 100_000)
+        .with_metric("process/work_dir_free_inodes", 5000);
+    let master = Mock::healthy().with("/master/agent-conditions", "agents", affected);
+    let diagnosis = sandbox.check_cluster(&master.with_agents([few_inodes, Mock::healthy()]).serve());
+    diagnosis.assert_reports(
+        "agent-disk-stalled",
+        "(host1): it gets no new tasks: disk stalled (/work): no response",
+    );
+    diagnosis.assert_reports("agent-damaged-record", "(host1): damaged record (volume v)");
+    diagnosis.assert_reports("agent-oversize", "(host1): oversize (task t)");
+    diagnosis.assert_reports("disk-low", "(host0): /work has 5000 inodes free of 100000");
+}
+
+#[test]
 fn agents_marked_unreachable_are_counted() {
     let Some(sandbox) = Sandbox::new() else { return };
     let diagnosis =

@@ -17,6 +17,7 @@ slave(1)\tmaster\tmesos.ext.v1.VolumesClaimedMessage
 master\tslave(1)\tmesos.ext.v1.ClaimVolumesMessage
 slave(1)\tmaster\tmesos.ext.v1.VolumeAdmittedMessage
 master\tslave(1)\tmesos.ext.v1.AdmitVolumeMessage
+master\tslave(1)\tmesos.ext.v1.AgentConditionsMessage
 master\t-\tUnknownMessage";
 
 /// Starts a cluster, and returns it with a client for each kind of identity.

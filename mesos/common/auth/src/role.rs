@@ -19,8 +19,9 @@ pub enum Role {
     Framework,
 }
 
-const AGENT_TO_MASTER: [&str; 12] = [
+const AGENT_TO_MASTER: [&str; 13] = [
     "AdmitVolumeMessage",
+    "AgentConditionsMessage",
     "AuthenticateMessage",
     "ClaimVolumesMessage",
     "ExecutorToFrameworkMessage",

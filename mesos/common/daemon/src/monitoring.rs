@@ -55,13 +55,25 @@ pub const METRICS: &[Described] = &[
     ),
     // Not exported: sums of the above.
     gauge("master/operations/{state}", "", ""),
+    // These come before the patterns for resources, which the name of a condition could match.
+    gauge(
+        "master/conditions/{kind}",
+        "mesos_master_agent_conditions",
+        "Number of agents that report a condition, such as kind=disk_full.",
+    ),
+    gauge(
+        "slave/conditions/{kind}",
+        "mesos_agent_conditions",
+        "Number of the agent's conditions, such as kind=disk_full.",
+    ),
     // The master.
     gauge("master/uptime_secs", "mesos_master_uptime_seconds", "Uptime of the master, in seconds."),
     gauge("master/elected", "mesos_master_elected", "1 if this master is the elected leader, 0 otherwise."),
     gauge(
         "master/slaves_{state}",
         "mesos_master_agents",
-        "Number of agents, by state. Connected agents are also counted as active or inactive.",
+        "Number of agents, by state. Connected agents are also counted as active or inactive, and as unhealthy if a \
+         condition keeps them from starting tasks.",
     ),
     gauge(
         "master/frameworks_{state}",
@@ -508,6 +520,11 @@ pub const METRICS: &[Described] = &[
         "process/work_dir_{amount}_bytes",
         "mesos_process_work_dir_bytes",
         "Size (amount=total) and free space (amount=free) of the work directory's file system, in bytes.",
+    ),
+    gauge(
+        "process/work_dir_{amount}_inodes",
+        "mesos_process_work_dir_inodes",
+        "All (amount=total) and free (amount=free) inodes of that file system, or 0 if their number is not fixed.",
     ),
     gauge("system/cpus_total", "mesos_system_cpus", "Number of CPUs on the host."),
     gauge("system/load_{time}", "mesos_system_load", "Load average of the host."),

@@ -5,7 +5,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use libprocess::Node;
 use libprocess::metrics::PullGauge;
-use mesos_os::Space;
+use mesos_os::Disk;
 
 /// Registers the gauges, except those that another daemon on this node has already registered.
 #[must_use = "the gauges are unregistered when they are dropped"]
@@ -17,6 +17,8 @@ pub fn register(node: &Node, work_dir: Option<&Path>) -> Vec<PullGauge> {
     if let Some(work_dir) = work_dir {
         gauges.extend(disk(node, "process/work_dir_total_bytes", work_dir, |space| space.total));
         gauges.extend(disk(node, "process/work_dir_free_bytes", work_dir, |space| space.free));
+        gauges.extend(disk(node, "process/work_dir_total_inodes", work_dir, |space| space.inodes));
+        gauges.extend(disk(node, "process/work_dir_free_inodes", work_dir, |space| space.inodes_free));
     }
     gauges
 }
@@ -31,7 +33,7 @@ fn clock_offset(node: &Node) -> Option<PullGauge> {
     node.metrics().pull("process/clock_offset_secs", offset).ok()
 }
 
-fn disk(node: &Node, name: &str, work_dir: &Path, amount: fn(Space) -> u64) -> Option<PullGauge> {
+fn disk(node: &Node, name: &str, work_dir: &Path, amount: fn(Disk) -> u64) -> Option<PullGauge> {
     let worker = node.clone();
     let work_dir = work_dir.to_owned();
     let bytes = move || {

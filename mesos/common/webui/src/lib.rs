@@ -64,6 +64,7 @@ assets! {
     "main.js": SCRIPT,
     "pages/agent.js": SCRIPT,
     "pages/agents.js": SCRIPT,
+    "pages/conditions.js": SCRIPT,
     "pages/drain.js": SCRIPT,
     "pages/events.js": SCRIPT,
     "pages/files.js": SCRIPT,

@@ -2,6 +2,7 @@
 
 pub(crate) mod agent;
 pub(crate) mod announcement;
+pub(crate) mod conditions;
 pub(crate) mod hostnames;
 pub(crate) mod readmission;
 pub(crate) mod reconnection;

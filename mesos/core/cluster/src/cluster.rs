@@ -264,6 +264,7 @@ impl Cluster {
             FromAgent::OperationUpdate(message) => self.operation_update(from, message, cx),
             FromAgent::ClaimVolumes(message) => self.claim_volumes(from, message, cx),
             FromAgent::AdmitVolume(message) => self.admit_volume(from, message, cx),
+            FromAgent::Conditions(message) => self.update_conditions(from, message, cx),
         }
     }
 

@@ -4,7 +4,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use mesos_access::Subject;
-use mesos_api::ext::v1::{AdmitVolumeMessage, ClaimVolumesMessage, QuotaConfig, StoredSecret};
+use mesos_api::ext::v1::{
+    AdmitVolumeMessage, AgentConditionsMessage, ClaimVolumesMessage, QuotaConfig, StoredSecret,
+};
 use mesos_api::internal;
 use mesos_api::v1::offer::operation::{GrowVolume, ShrinkVolume};
 use mesos_api::v1::quota::QuotaInfo;
@@ -149,6 +151,7 @@ pub enum FromAgent {
     OperationUpdate(internal::UpdateOperationStatusMessage),
     ClaimVolumes(ClaimVolumesMessage),
     AdmitVolume(AdmitVolumeMessage),
+    Conditions(AgentConditionsMessage),
 }
 
 /// A timer requested by the model.

@@ -16,6 +16,7 @@ use mesos_job_api::spec::Spec;
 use mesos_task_options::features::Feature;
 use stout::Time;
 
+use crate::conditions::Conditions;
 use crate::fit::Attributes;
 use crate::quota::Quotas;
 use crate::scheduler::Effect;
@@ -133,6 +134,7 @@ pub(crate) struct Inventory {
     /// The features of the registered agents, as far as the master knows them. `None` if it does not list features.
     features: Option<BTreeMap<String, Option<BTreeSet<Feature>>>>,
     pub(crate) quotas: Quotas,
+    pub(crate) conditions: Conditions,
     /// Whether the master's registry was restored a moment ago.
     may_lack_agents: bool,
     is_drain_locked: bool,
@@ -206,6 +208,11 @@ impl Inventory {
         self.read_at.is_none() && !self.is_unsupported()
     }
 
+    /// Returns whether the master could tell of conditions that have begun since the agents were read.
+    pub(crate) fn has_outdated_conditions(&self, now: Time) -> bool {
+        self.error.is_none() && self.features.is_some() && self.is_older_than(AGE_MAX, now)
+    }
+
     /// Sends the wanted request, unless another is in flight or was too recent.
     pub(crate) fn request(&mut self, step: &mut Step) {
         self.required_since = self.required_since.filter(|since| !self.is_settled_since(*since));
@@ -249,6 +256,7 @@ impl Inventory {
         if matches!(error, InventoryError::Unsupported(_)) {
             let series = self.refusals.take().filter(|series| requested_at <= *series.end() + PROBE_GAP_MAX);
             self.refusals = Some(series.map_or(requested_at, |series| *series.start())..=requested_at);
+            self.conditions = Conditions::default();
         }
         self.error = Some(error);
         self.failed_at = requested_at;
@@ -278,6 +286,7 @@ impl Inventory {
         self.out_of_contact.clear();
         self.features = None;
         self.quotas = Quotas::default();
+        self.conditions = Conditions::default();
         self.may_lack_agents = false;
         self.is_drain_locked = false;
         if let Some(directory) = directory {
@@ -297,6 +306,7 @@ impl Inventory {
         let features = self.features.insert(BTreeMap::new());
         for agent in directory.agents {
             let id = agent.agent_id.value.clone();
+            self.conditions.record(&id, &agent.conditions);
             let is_disconnected = self.agents.get(&id).is_some_and(|known| known.is_disconnected);
             if is_disconnected || agent.state() == State::Expected {
                 self.out_of_contact.insert(id.clone());

@@ -135,6 +135,7 @@ impl Job {
             return self.add_demand(&version.spec.role, pending[0].since);
         }
         let mut shortage = std::mem::take(&mut self.shortage);
+        shortage.follow_conditions(&version.spec, placement.inventory);
         let mut search = Search::new(self, &version, placement.offers, placement.inventory, &mut shortage);
         let definition = LazyCell::new(|| Definition::new(version.clone()));
         let spec = &version.spec;
@@ -173,6 +174,16 @@ impl Job {
                 for position in stale {
                     shortage.add(&placement.offers.agents[*position].agent, Misfit::ReleasedVolume);
                 }
+            }
+            // Offers do not show disk pressure, so a choice among agents needs a recent directory.
+            if matches!(target, Some(Target::AnyExcept(_)))
+                && urgency == Urgency::MayWait
+                && placement.inventory.has_outdated_conditions(step.now)
+                && (placement.inventory.agents().nth(1).is_some()
+                    || placement.offers.to_role(&spec.role).nth(1).is_some())
+            {
+                step.needs_agents = true;
+                target = None;
             }
             let claimed = target
                 .and_then(|target| search.claim(placement.offers, &request, &target, urgency, &mut shortage));

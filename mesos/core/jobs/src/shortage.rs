@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use mesos_api::ext::v1::agent_condition::Kind;
 use mesos_task_options::features::Feature;
 
 /// The number of different reasons in a description.
@@ -24,6 +25,8 @@ pub(crate) enum Misfit {
     Maintenance,
     #[error("new tasks are not accepted")]
     Inactive,
+    #[error("tasks cannot start ({})", .0.words())]
+    Unhealthy(Kind),
     #[error("launches fail")]
     LaunchesFail,
     #[error("launches as this user are denied")]
@@ -79,6 +82,10 @@ impl Shortage {
 
     pub(crate) fn remove(&mut self, agent: &str) {
         self.0.remove(agent);
+    }
+
+    pub(crate) fn remove_those(&mut self, is_selected: impl Fn(&Misfit) -> bool) {
+        self.0.retain(|_, misfit| !is_selected(misfit));
     }
 
     pub(crate) fn on(&self, agent: &str) -> Option<&Misfit> {

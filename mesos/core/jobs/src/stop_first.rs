@@ -233,6 +233,7 @@ impl Job {
 
     /// Returns why an agent must not get another task besides its present ones, or instead of one.
     fn check_agent(&self, agent: &str, blocker: &Blocker, placement: &Placement<'_>) -> Result<(), Misfit> {
+        placement.inventory.conditions.check(agent)?;
         if self.launch_failures.count(agent) > 0 {
             return Err(Misfit::LaunchesFail);
         }

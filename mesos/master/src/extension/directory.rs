@@ -1,4 +1,4 @@
-//! The directory of agents that a scheduler can read with its own credentials: their states and their features.
+//! The directory of agents that a scheduler can read with its own credentials: their states, features and conditions.
 
 use libprocess::Pid;
 use libprocess::http::{Request, Response};
@@ -9,6 +9,7 @@ use mesos_api::v1::{AgentId, TimeInfo};
 use mesos_cluster::Snapshot;
 use mesos_daemon::media;
 
+use super::conditions::Detail;
 use super::scheduler_access::{Caller, authentication_guard};
 use crate::feature_inference::Inferred;
 use crate::gate::{self, Rejection};
@@ -25,12 +26,13 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     let inferred = gate::ask(&master, MasterProcess::infer_features).await?;
     let (now, is_drain_locked) =
         gate::ask(&master, |master, cx| (cx.now(), master.drain_lock.is_held(cx.now()))).await?;
+    let detail = Detail::ask(&master, &request, &view.snapshot).await;
     let renderer = view.identity.renderer.clone();
     let job_servers = crate::endpoints::job_server_principals(&view.identity).unwrap_or_default();
     let is_job_server =
         matches!(&caller, Caller::Authenticated(principal) if job_servers.contains(principal));
     let respond = move || {
-        let mut directory = directory(&view.snapshot, &inferred);
+        let mut directory = directory(&view.snapshot, &inferred, detail);
         directory.quota_usage = super::quota_usage::of(&view.snapshot, &caller, is_job_server);
         directory.drain_locked = is_drain_locked.then_some(true);
         directory.time = Some(TimeInfo { nanoseconds: now.as_nanos() });
@@ -39,10 +41,10 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
     gate::work(&renderer, respond).await
 }
 
-fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {
+fn directory(snapshot: &Snapshot, inferred: &Inferred, detail: Detail) -> AgentDirectory {
     let mut directory =
         AgentDirectory { may_be_incomplete: Some(snapshot.may_lack_agents), ..AgentDirectory::default() };
-    directory.agents.extend(snapshot.agents.values().map(|agent| registered(agent, inferred)));
+    directory.agents.extend(snapshot.agents.values().map(|agent| registered(agent, inferred, detail)));
     for (id, info) in snapshot.recovered_agents.iter() {
         let mut expected = entry(id, State::Expected);
         expected.hostname = Some(info.hostname.clone());
@@ -72,9 +74,10 @@ fn entry(id: &AgentId, state: State) -> Agent {
     entry
 }
 
-fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred) -> Agent {
+fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred, detail: Detail) -> Agent {
     let mut entry = entry(&agent.id, State::Registered);
     entry.hostname = Some(agent.info.hostname.clone());
+    entry.conditions = detail.conditions(agent);
     if let Some(announcement) = &agent.announcement {
         entry.release.clone_from(&announcement.release);
         entry.features.clone_from(&announcement.features);

@@ -13,6 +13,7 @@ use mesos_api::v1::FrameworkId;
 use mesos_resources::{Name, Quantities, Scalar, roles};
 use stout::Time;
 
+use super::conditions::{self, Detail};
 use crate::authorization::Visibility;
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
@@ -71,6 +72,7 @@ pub(super) async fn explain(
         let above = roles::ancestors(&explained.role).any(|role| hidden.contains(&role));
         redact(&mut explained, own, above);
     }
+    explained.reasons.extend(conditions::reasons(&view.snapshot, Detail::of(&visibility)));
     Ok(to_proto(explained, view, &visibility, clock.now()))
 }
 

@@ -1,8 +1,9 @@
 //! Totals over all agents.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use mesos_api::ext::v1::agent_condition::Kind;
 use mesos_api::v1::OperationState;
 use mesos_api::v1::offer::operation::Type;
 use mesos_cluster::Snapshot;
@@ -35,6 +36,10 @@ pub(crate) struct Totals {
     pub(super) agents: usize,
     pub(super) agents_connected: usize,
     pub(super) agents_active: usize,
+    /// The connected agents that a condition keeps from starting tasks.
+    pub(super) agents_unhealthy: usize,
+    /// The number of agents with each kind of condition.
+    pub(super) conditions: BTreeMap<Kind, usize>,
     /// The operations that have not ended.
     pub(super) operations: BTreeMap<(Type, OperationState), u64>,
 }
@@ -59,6 +64,10 @@ impl Totals {
         for agent in snapshot.agents.values() {
             totals.agents_connected += usize::from(agent.is_connected());
             totals.agents_active += usize::from(agent.is_active());
+            totals.agents_unhealthy += usize::from(agent.is_connected() && agent.launch_obstacle().is_some());
+            for kind in agent.conditions().iter().map(|it| it.kind()).collect::<BTreeSet<_>>() {
+                *totals.conditions.entry(kind).or_default() += 1;
+            }
             let operations = agent.operations.values().map(|it| (it.info.r#type(), it.latest_status.state()));
             for key in operations.filter(|(_, state)| !is_operation_terminal(*state)) {
                 *totals.operations.entry(key).or_default() += 1;

@@ -3,6 +3,7 @@
 mod access;
 mod agents;
 mod calls;
+mod conditions;
 mod election;
 mod endpoints;
 mod events;

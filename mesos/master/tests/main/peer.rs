@@ -101,6 +101,15 @@ impl Peer {
         });
     }
 
+    /// Sends a message to the master with the bytes of an extension appended.
+    pub(crate) fn send_extended<M: WireMessage>(&self, message: &M, extension: Vec<u8>) {
+        let (master, body) = (self.master.clone(), [message.encode_wire(), extension].concat());
+        self.pid.tell(move |_, cx| {
+            cx.link(&master);
+            cx.send_raw(&master, M::wire_name(), body);
+        });
+    }
+
     /// Sends a message to the master, encoded from the wire format tables.
     pub(crate) fn send_encoded(&self, name: &str, message: &Value) {
         let (master, name) = (self.master.clone(), format!("mesos.internal.{name}Message"));
@@ -138,11 +147,16 @@ impl Peer {
 
     /// Returns the next message, which must have type `M`.
     pub(crate) async fn expect<M: WireMessage>(&mut self) -> M {
+        M::decode_wire(&self.expect_bytes::<M>().await).unwrap()
+    }
+
+    /// Like [`expect`](Self::expect), but returns the encoded message.
+    pub(crate) async fn expect_bytes<M: WireMessage>(&mut self) -> Vec<u8> {
         let message = tokio::time::timeout(TIMEOUT, self.messages.recv()).await;
         let (name, body) =
             message.unwrap_or_else(|_| panic!("timed out waiting for {}", M::wire_name())).unwrap();
         assert_eq!(name, M::wire_name());
-        M::decode_wire(&body).unwrap()
+        body
     }
 }
 

@@ -3,6 +3,7 @@
 mod access;
 mod addresses;
 mod clocks;
+mod conditions;
 mod host;
 mod network;
 mod release_change;
@@ -25,6 +26,7 @@ const UPGRADE: &str = "upgrade the daemon to this release";
 pub(super) fn cluster(cluster: &Cluster) -> Vec<Finding> {
     let mut findings = Vec::from_iter(cluster.leader.as_ref().err().map(leader));
     findings.extend(addresses::judge(cluster));
+    findings.extend(cluster.leader.iter().flat_map(conditions::judge));
     findings.extend(access::judge(cluster));
     findings.extend(clocks::judge(cluster));
     findings.extend(versions::judge(cluster));

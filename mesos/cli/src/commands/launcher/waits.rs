@@ -9,6 +9,7 @@ use mesos_api::v1::{AgentId, TaskState};
 use tokio::time::{sleep, timeout};
 
 use super::LaunchEvent;
+use crate::agent_conditions::Conditions;
 use crate::api::Api;
 use crate::args::Master;
 use crate::commands::agent_name::agents;
@@ -177,7 +178,10 @@ fn explanations(wait: Wait, master: Master, role: String) -> LocalBoxStream<'sta
 async fn explain(wait: &Wait, master: &Master, role: &str) -> String {
     let (subject, cause) = match wait {
         Wait::Master => return format!("waiting for the master at {} to respond", master.master),
-        Wait::Offer => ("an offer", query(master).await.map(|(_, agents)| offer_cause(&agents, role))),
+        Wait::Offer => ("an offer", {
+            let found = query(master).await;
+            found.map(|(_, agents, conditions)| offer_cause(&agents, &conditions, role))
+        }),
         Wait::Start(agent) => ("the task to start", agent_cause(master, agent, FETCHING).await),
         Wait::Reregistration(agent) => ("the agent to reregister", agent_cause(master, agent, "").await),
         Wait::Kill(agent) => ("the task to be killed", agent_cause(master, agent, GRACE).await),
@@ -190,11 +194,12 @@ async fn explain(wait: &Wait, master: &Master, role: &str) -> String {
 const FETCHING: &str = ", and may be fetching the task's URIs or image";
 const GRACE: &str = ", and the task may be in its grace period";
 
-async fn query(master: &Master) -> anyhow::Result<(Api, Vec<Agent>)> {
+async fn query(master: &Master) -> anyhow::Result<(Api, Vec<Agent>, Conditions)> {
     let request = async {
         let api = Api::master(master).await?;
         let agents = agents(&api).await?;
-        Ok((api, agents))
+        let conditions = Conditions::fetch(&api).await.unwrap_or_default();
+        Ok((api, agents, conditions))
     };
     let Ok(response) = timeout(QUERY_TIMEOUT, request).await else {
         bail!("the master at {} does not respond", master.master);
@@ -202,23 +207,31 @@ async fn query(master: &Master) -> anyhow::Result<(Api, Vec<Agent>)> {
     response
 }
 
-fn offer_cause(agents: &[Agent], role: &str) -> String {
+fn offer_cause(agents: &[Agent], conditions: &Conditions, role: &str) -> String {
     if agents.is_empty() {
         return "no agent is registered with the master".to_owned();
     }
     if !agents.iter().any(|agent| agent.active) {
         return "no registered agent is active; see 'mesos agents'".to_owned();
     }
+    let active = agents.iter().filter(|agent| agent.active).map(|agent| &agent.agent_info);
+    let obstacles = active.map(|info| Some((&info.hostname, conditions.obstacle(&info.id.as_ref()?.value)?)));
+    if let Some([(hostname, obstacle), ..]) = obstacles.collect::<Option<Vec<_>>>().as_deref() {
+        return format!("no agent can start tasks; on {hostname}: {obstacle}");
+    }
     format!("the resources may be in use or withheld from the role; see mesos explain role '{role}'")
 }
 
 /// Describes the state of an agent. `if_healthy` is appended if it responds.
 async fn agent_cause(master: &Master, id: &AgentId, if_healthy: &str) -> anyhow::Result<String> {
-    let (api, agents) = query(master).await?;
+    let (api, agents, conditions) = query(master).await?;
     let Some(agent) = agents.iter().find(|agent| agent.agent_info.id.as_ref() == Some(id)) else {
         return Ok(format!("agent {id} is not registered with the master"));
     };
     let name = format!("agent {} ({id})", agent.agent_info.hostname);
+    if let Some(obstacle) = conditions.obstacle(&id.value) {
+        return Ok(format!("{name} is unhealthy: {obstacle}"));
+    }
     let api = api.agent(agent)?;
     let url = api.url("/health");
     Ok(match timeout(QUERY_TIMEOUT, api.probe(&url)).await {
@@ -229,7 +242,7 @@ async fn agent_cause(master: &Master, id: &AgentId, if_healthy: &str) -> anyhow:
 
 #[cfg(test)]
 mod tests {
-    use mesos_api::v1::TaskStatus;
+    use mesos_api::v1::{AgentInfo, TaskStatus};
 
     use super::*;
     use crate::args::Login;
@@ -262,7 +275,25 @@ mod tests {
     }
 
     #[test]
+    fn missing_offer_is_explained_by_a_condition_if_every_agent_has_one() {
+        let agent = |id: &str| {
+            let agent_info = AgentInfo { id: Some(id.into()), hostname: id.into(), ..AgentInfo::default() };
+            Agent { agent_info, active: true, ..Agent::default() }
+        };
+        let stalled = r#"{"agent_id": {"value": "a"}, "conditions": [{"kind": "DISK_STALLED", "prevents_launches": true}]}"#;
+        let conditions = Conditions::new(vec![mesos_api::json::from_str(stalled).unwrap()]);
+        assert_eq!(
+            offer_cause(&[agent("a")], &conditions, "web"),
+            "no agent can start tasks; on a: disk stalled"
+        );
+        assert!(
+            offer_cause(&[agent("a"), agent("b")], &conditions, "web").starts_with("the resources may be")
+        );
+    }
+
+    #[test]
     fn missing_offer_is_explained_by_the_state_of_the_agents() {
+        let offer_cause = |agents: &[Agent], role| offer_cause(agents, &Conditions::default(), role);
         let inactive = Agent::default();
         let active = Agent { active: true, ..Agent::default() };
         assert!(offer_cause(&[], "web").starts_with("no agent is registered"));

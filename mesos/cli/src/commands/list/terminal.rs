@@ -9,6 +9,7 @@ use mesos_api::v1::{Resource, Role, Task, TimeInfo};
 
 use super::names::{Names, agent_id};
 use super::{activity, framework_state};
+use crate::agent_conditions::Conditions;
 use crate::api::Api;
 use crate::commands::agent_name;
 use crate::connection_failures::ConnectionFailure;
@@ -16,7 +17,11 @@ use crate::output::quantities::{self, Quantities};
 use crate::output::{age, compact_table, plain};
 use crate::short_id::ShortIds;
 
-pub(super) fn agents(mut agents: Vec<Agent>, failures: &[ConnectionFailure]) -> String {
+pub(super) fn agents(
+    mut agents: Vec<Agent>,
+    failures: &[ConnectionFailure],
+    conditions: &Conditions,
+) -> String {
     agents.sort_by(|a, b| a.agent_info.hostname.cmp(&b.agent_info.hostname));
     let ids = ShortIds::new(agents.iter().map(agent_id));
     let row = |agent: &Agent| {
@@ -25,7 +30,7 @@ pub(super) fn agents(mut agents: Vec<Agent>, failures: &[ConnectionFailure]) -> 
         [
             plain(&ids.get(agent_id(agent))),
             plain(&agent.agent_info.hostname),
-            activity(agent, failures).to_owned(),
+            activity(agent, failures, conditions).to_owned(),
             allocated.out_of(&total, "cpus"),
             allocated.out_of(&total, "mem"),
             allocated.out_of(&total, "disk"),

@@ -2,9 +2,10 @@
 
 import { address, agentPath, call, get, poll } from '../api.js';
 import { h, show } from '../dom.js';
-import { ago, bytes, count, cpuTime, duration, named, percent, RESOURCES } from '../format.js';
+import { ago, bytes, count, cpuTime, duration, named, nanoseconds, percent, RESOURCES } from '../format.js';
 import { ask, card, facts, heading, id, link, loading, problem, tell, usage } from '../parts.js';
 import { agentState, labels } from './agents.js';
+import { affectedAgents, describe, severity, withConditions } from './conditions.js';
 import { askToDrain } from './drain.js';
 import { taskList } from './tasks.js';
 
@@ -14,20 +15,27 @@ export default function page(body, { arguments: [agentId], signal }) {
   const executors = h('div');
   const tasks = taskList({ only: { agent_id: { value: agentId } } }, signal);
   show(body, top, executors, h('h2', { class: 'between' }, 'Tasks ', tasks.note), tasks.bar, tasks.element);
-  poll(4000, () => get('slaves', { slave_id: agentId }, signal), ({ slaves: [agent], recovered_slaves: [recovered] }) => {
+  poll(4000, () => Promise.all([get('slaves', { slave_id: agentId }, signal), affectedAgents(signal)]), ([{ slaves, recovered_slaves: [recovered] }, affected]) => {
+    const [agent] = withConditions(slaves, affected);
     if (!agent) {
       show(top, heading(recovered?.hostname ?? agentId, above), h('div', { class: 'problem' }, h('strong', {}, 'This agent is not registered'),
         h('p', {}, recovered ? 'The agent was registered before this master was elected. It will be marked unreachable unless it reregisters in time.'
           : 'The agent was removed, is unreachable, or never registered. An unreachable agent reregisters automatically when it reconnects.')));
       return;
     }
-    show(top, heading(agent.hostname, { ...above, note: agentState(agent), actions: actions(agent) }), details(agent));
+    show(top, heading(agent.hostname, { ...above, note: agentState(agent), actions: actions(agent) }), health(agent), details(agent));
   }, (error) => show(top, heading(agentId, above), problem(error)), signal);
   let before = new Map();
   poll(3000, () => get(agentPath(agentId, 'monitor/statistics'), {}, signal), (all) => {
     show(executors, usageOfExecutors(agentId, all, before));
     before = new Map(all.map((one) => [one.framework_id + one.executor_id, one.statistics]));
   }, (error) => show(executors, error.status !== 404 && card('Executors', problem(error, 'Failed to load resource usage'))), signal);
+}
+
+function health({ conditions }) {
+  return conditions.length > 0 && h('section', { class: 'card flush needs-attention' }, h('h2', {}, 'Conditions'),
+    h('table', { 'aria-label': 'Conditions' }, h('tbody', {}, conditions.map((condition) => h('tr', { 'data-key': `${condition.kind} ${condition.subject}` },
+      h('td', {}, severity(condition)), h('td', { class: 'text wrap' }, describe(condition)), h('td', { class: 'end' }, ago(nanoseconds(condition.since))))))));
 }
 
 function details(agent) {

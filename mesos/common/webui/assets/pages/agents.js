@@ -6,6 +6,7 @@ import { h, show } from '../dom.js';
 import { ago, amount, badge, count, RESOURCES, shortId } from '../format.js';
 import { heading, link, problem } from '../parts.js';
 import { filter, matches, Table } from '../table.js';
+import { affectedAgents, describe, kindOf, withConditions } from './conditions.js';
 import { askToDrain } from './drain.js';
 
 export default function page(body, { query, signal }) {
@@ -17,7 +18,7 @@ export default function page(body, { query, signal }) {
   const table = new Table([
     { name: 'host', title: 'Host', wide: true, by: (agent) => agent.hostname, cell: (agent) => h('a', { href: link.agent(agent.id) }, agent.hostname, h('span', { class: 'dim' }, `:${agent.port}`)) },
     { name: 'id', title: 'ID', low: 1, by: (agent) => agent.id, cell: (agent) => h('code', { title: agent.id }, shortId(agent.id)) },
-    { name: 'state', title: 'State', by: (agent) => `${agent.active}${agent.deactivated ?? ''}`, cell: agentState },
+    { name: 'state', title: 'State', by: (agent) => `${agent.active}${agent.deactivated ?? ''}${agent.conditions.length === 0}`, cell: agentState },
     ...['cpus', 'mem', 'disk'].map((name) => ({
       name, title: RESOURCES[name], low: name === 'disk' ? 1 : undefined,
       by: (agent) => agent.used_resources[name] / (agent.resources[name] || 1),
@@ -52,9 +53,9 @@ export default function page(body, { query, signal }) {
   };
   show(body, heading('Agents', { note: h('span', { class: 'dim' }, 'Resource columns show allocation, not usage') }), h('div', { class: 'bar' }, filter('Filter by host, ID or attribute', '', (text) => { words = text; draw(); }), tabs), trouble, list);
   drawTabs();
-  poll(4000, () => Promise.all([get('state-summary', {}, signal), extra('LIST_ABSENT_AGENTS', {}, signal)]), ([{ slaves }, { agents = [] }]) => {
+  poll(4000, () => Promise.all([get('state-summary', {}, signal), extra('LIST_ABSENT_AGENTS', {}, signal), affectedAgents(signal)]), ([{ slaves }, { agents = [] }, affected]) => {
     show(trouble);
-    all = slaves;
+    all = withConditions(slaves, affected);
     absent = agents;
     drawTabs();
   }, (error) => show(trouble, problem(error, 'Failed to load agents')), signal);
@@ -66,12 +67,15 @@ const ABSENT = {
   GONE: ['Gone', 'off', 'An operator marked the agent as permanently gone.'],
 };
 
-export function agentState({ active, deactivated, drain_info: drain }) {
+export function agentState({ active, deactivated, drain_info: drain, conditions = [] }) {
   if (deactivated) {
     if (drain?.state === 'DRAINING') return badge('Draining', 'warn', 'An operator is draining the agent. Its tasks are being killed and its resources are not offered.');
     if (drain?.state === 'DRAINED') return badge('Drained', 'off', 'The agent has no tasks. Its resources are not offered until an operator reactivates it.');
     return badge('Deactivated', 'off', 'An operator deactivated the agent. Existing tasks keep running, but no new tasks launch.');
   }
+  const [worst] = conditions;
+  if (active && worst?.prevents_launches) return badge(`Unhealthy: ${kindOf(worst)}`, 'bad', describe(worst));
+  if (active && worst) return badge(`Active: ${kindOf(worst)}`, 'warn', describe(worst));
   return active ? badge('Active', 'good', 'The agent is connected and its resources are offered.') : badge('Inactive', 'warn', 'The agent is disconnected and its resources are not offered.');
 }
 

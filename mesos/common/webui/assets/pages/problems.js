@@ -5,11 +5,12 @@ import { h, show } from '../dom.js';
 import { ago, badge, shortId } from '../format.js';
 import { link } from '../parts.js';
 import { pulse } from '../pulse.js';
+import { affectedAgents, describe, severity } from './conditions.js';
 import { stateBadge, zonedTime } from './jobs/common.js';
 import { JobServer, listServers } from './jobs/server.js';
 
 /**
- * @typedef {{name: string, href: string, state: Element, reason: unknown}} Problem
+ * @typedef {{name: string, href: string, state: Element, reason: unknown, key?: string}} Problem
  * @typedef {{summary: import('./jobs/common.js').Summary, reason: string}} BrokenJob
  */
 
@@ -27,7 +28,7 @@ export function problems(notify, signal) {
   const found = { jobs: null, agents: null, access: [] };
   let hasServer = true;
   const draw = () => {
-    const rows = [...rowsOf(found.access, 'access', '#/'), ...rowsOf(found.jobs ?? [], 'jobs', '#/jobs'), ...rowsOf(found.agents ?? [], 'agents', '#/agents?show=absent')];
+    const rows = [...rowsOf(found.access, 'access', '#/'), ...rowsOf(found.jobs ?? [], 'jobs', '#/jobs'), ...rowsOf(found.agents ?? [], 'agents', found.agents?.[SHOWN_MAX]?.key ? '#/agents' : '#/agents?show=absent')];
     show(element, rows.length > 0 && h('section', { class: 'card flush needs-attention' }, h('h2', {}, 'Needs attention'),
       h('table', { 'aria-label': 'Problems' }, h('tbody', {}, rows))),
     !hasServer && h('p', { class: 'dim' }, 'Jobs are not checked, because ', h('a', { href: '#/jobs' }, 'no job server is registered'), '.'));
@@ -54,7 +55,7 @@ export function problems(notify, signal) {
 
 /** @type {(all: Problem[], kind: string, href: string) => Element[]} */
 function rowsOf(all, kind, href) {
-  const rows = all.slice(0, SHOWN_MAX).map((it) => h('tr', { 'data-key': it.href + it.name },
+  const rows = all.slice(0, SHOWN_MAX).map((it) => h('tr', { 'data-key': it.href + it.name + (it.key ?? '') },
     h('td', {}, h('a', { href: it.href }, it.name)), h('td', {}, it.state), h('td', { class: 'text wrap' }, it.reason)));
   const more = all.length - SHOWN_MAX;
   return more > 0 ? [...rows, h('tr', { 'data-key': kind }, h('td', { colspan: 3 }, h('a', { href }, `${more} more ${kind}`)))] : rows;
@@ -109,6 +110,8 @@ async function ofAgents(signal) {
   const { agents: absent = [] } = await extra('LIST_ABSENT_AGENTS', {}, signal);
   /** @type {{slaves: {id: string, hostname: string, active: boolean, deactivated?: boolean}[]}} */
   const { slaves } = pulse.get('master/slaves_disconnected') > 0 ? await get('slaves', { fields: 'id,hostname,active,deactivated' }, signal) : { slaves: [] };
+  const conditions = (await affectedAgents(signal)).flatMap((agent) => agent.conditions.map((condition) => ({ agent, condition })));
+  conditions.sort((a, b) => Number(!a.condition.prevents_launches) - Number(!b.condition.prevents_launches));
   return [
     ...absent.filter((agent) => agent.state !== 'GONE').map((agent) => ({
       name: `Agent ${agent.hostname ?? shortId(agent.agent_id.value)}`,
@@ -121,6 +124,13 @@ async function ofAgents(signal) {
       href: link.agent(agent.id),
       state: badge('disconnected', 'warn', undefined),
       reason: 'It has lost its connection to the master, and gets no new tasks.',
+    })),
+    ...conditions.map(({ agent, condition }) => ({
+      name: `Agent ${agent.hostname}`,
+      href: link.agent(agent.agent_id.value),
+      state: severity(condition),
+      reason: describe(condition),
+      key: `${condition.kind} ${condition.subject}`,
     })),
   ];
 }

@@ -102,7 +102,7 @@ impl Verdicts {
             |(verdict, count): (&Verdict, &usize)| {
                 let why = match verdict {
                 Verdict::Offerable => return None,
-                Verdict::Deactivated => "are deactivated".to_owned(),
+                Verdict::Deactivated => "are deactivated, disconnected or unhealthy".to_owned(),
                 Verdict::OffWhitelist => "are not on the whitelist".to_owned(),
                 Verdict::HasGpus => {
                     "have GPUs, but the framework lacks the GPU_RESOURCES capability".to_owned()

@@ -50,7 +50,7 @@ fn filters_are_reported_with_their_expiry() {
         (1, Some(cluster.now + Duration::from_secs_f64(7.5)))
     );
     cluster.apply(Input::DeactivateAgent(agent_id("a1")));
-    check(&cluster, "r", &["1 of 1 agents are deactivated"]);
+    check(&cluster, "r", &["1 of 1 agents are deactivated, disconnected or unhealthy"]);
 }
 
 #[test]

@@ -136,7 +136,7 @@ impl Agent {
         self.state == AgentState::Connected
     }
 
-    /// Returns whether the agent's resources may be offered.
+    /// Returns whether the agent is connected, and no operator has deactivated it.
     #[must_use]
     pub fn is_active(&self) -> bool {
         self.is_connected() && self.deactivation.is_none()

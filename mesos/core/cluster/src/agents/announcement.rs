@@ -1,14 +1,15 @@
 //! What an agent says about itself beyond the messages of Mesos.
 
-use mesos_api::ext::v1::RegistrationExtension;
+use mesos_api::ext::v1::{AgentCondition, RegistrationExtension};
 use mesos_api::protobuf;
 
+use crate::agents::conditions::bounded;
 use crate::support::wire::is_uuid;
 
-/// The limit for an announcement, which the master keeps for each agent.
+/// The limit for an announcement without its conditions, which the master keeps for each agent.
 const BYTES_MAX: usize = 4 << 10;
 
-/// The release and the features of an agent.
+/// The release, the features and the conditions of an agent.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Announcement {
     /// The release of this project.
@@ -17,6 +18,8 @@ pub struct Announcement {
     pub features: Vec<String>,
     /// The UUID of the latest DESTROY that it had received when it registered.
     pub latest_destroy: Option<Vec<u8>>,
+    /// What it has last reported about its health.
+    pub conditions: Vec<AgentCondition>,
 }
 
 impl Announcement {
@@ -28,7 +31,8 @@ impl Announcement {
     pub fn read(message: &[u8]) -> Result<Option<Self>, String> {
         let extension: RegistrationExtension =
             protobuf::decode(message).map_err(|error| protobuf::describe(&error))?;
-        let Some(announced) = extension.announcement else { return Ok(None) };
+        let Some(mut announced) = extension.announcement else { return Ok(None) };
+        let conditions = bounded(std::mem::take(&mut announced.conditions));
         if protobuf::encode(&announced).len() > BYTES_MAX {
             return Err(format!("the agent's announcement exceeds {BYTES_MAX} bytes"));
         }
@@ -36,6 +40,7 @@ impl Announcement {
             release: announced.release,
             features: announced.features,
             latest_destroy: announced.latest_destroy.filter(|uuid| is_uuid(uuid)),
+            conditions,
         }))
     }
 }

@@ -27,6 +27,7 @@ impl Cluster {
         let Some(agent) = self.agent(&id) else { return };
         let old_connection = agent.peer.connection;
         let was_connected = agent.is_connected();
+        let was_offerable = agent.is_offerable();
         // An agent with resource providers reports its checkpointed resources. For other agents, the master's
         // copy is authoritative.
         let is_reported = agent.capabilities.resource_provider;
@@ -86,9 +87,7 @@ impl Cluster {
         if has_survivors {
             self.kill_tasks_if_draining(&id, cx);
         }
-        if !was_connected && self.agent(&id).is_some_and(Agent::is_active) {
-            cx.allocate(Allocate::ActivateAgent(id.clone()));
-        }
+        self.follow_offerability(&id, was_offerable, cx);
         for cause in [UnreachableCause::Disconnected, UnreachableCause::Pings] {
             if self.removals.cancel(&id, cause) {
                 self.counters.slave_unreachable_canceled += 1;

@@ -268,7 +268,7 @@ impl Cluster {
             total: agent.total.clone(),
             used: agent.used.iter().map(|(framework, used)| (framework.clone(), used.clone())).collect(),
         });
-        if !agent.is_active() {
+        if !agent.is_offerable() {
             cx.allocate(mesos_allocation::Input::DeactivateAgent(id.clone()));
         }
         cx.observe(crate::operator::observation::Observation::AgentAdded(Arc::clone(agent)));

@@ -43,12 +43,12 @@ impl Cluster {
         if !agent.is_connected() {
             return; // MESOS-675: a link may break twice.
         }
-        let was_active = agent.is_active();
+        let was_offerable = agent.is_offerable();
         agent.state = AgentState::Disconnected { since: now };
         agent.epoch += 1;
         let epoch = agent.epoch;
         cx.info(format!("agent {id} disconnected"));
-        if was_active {
+        if was_offerable {
             cx.allocate(Allocate::DeactivateAgent(id.clone()));
         }
         self.rescind_agent_offers(&id, cx);

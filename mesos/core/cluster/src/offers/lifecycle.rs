@@ -67,7 +67,7 @@ impl Cluster {
     }
 
     /// Creates an offer and records it everywhere except in the framework. Returns the resources as an error
-    /// if the agent is unknown or inactive.
+    /// if the agent is unknown or must not be offered.
     fn make_offer(
         &mut self,
         framework: &Arc<FrameworkId>,
@@ -75,7 +75,8 @@ impl Cluster {
         (agent, resources): (AgentId, Resources),
     ) -> Result<Arc<Offer>, (AgentId, Resources)> {
         let Snapshot { agents, machines, schedules, offers, .. } = &mut self.state;
-        let Some(entry) = agents.get_mut(&agent).filter(|entry| entry.is_active()).map(Arc::make_mut) else {
+        let Some(entry) = agents.get_mut(&agent).filter(|entry| entry.is_offerable()).map(Arc::make_mut)
+        else {
             return Err((agent, resources));
         };
         let unavailability = unavailability(schedules, machines, &entry.machine);

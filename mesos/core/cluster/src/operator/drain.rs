@@ -5,7 +5,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use mesos_allocation::Input as Allocate;
 use mesos_api::internal::DrainSlaveMessage;
 use mesos_api::internal::{KillTaskMessage, ShutdownExecutorMessage};
 use mesos_api::v1::task_status::Reason;
@@ -155,18 +154,13 @@ impl Cluster {
     fn apply_deactivation(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let deactivation = self.state.deactivated_agents.get(id).copied();
         let Some(agent) = self.agent_mut(id) else { return };
-        let was_active = agent.is_active();
+        let was_offerable = agent.is_offerable();
+        let loses_activity = agent.is_active() && deactivation.is_some();
         agent.deactivation = deactivation;
-        match (was_active, agent.is_active()) {
-            (true, false) => {
-                // Deactivate the agent first, so that the resources recovered below are not offered again.
-                cx.allocate(Allocate::DeactivateAgent(id.clone()));
-                self.rescind_agent_offers(id, cx);
-                self.rescind_agent_inverse_offers(id, cx);
-                self.abort_agent_acceptances(id, Reason::InvalidOffers, "Agent deactivated", cx);
-            }
-            (false, true) => cx.allocate(Allocate::ActivateAgent(id.clone())),
-            _ => {}
+        self.follow_offerability(id, was_offerable, cx);
+        if loses_activity {
+            self.rescind_agent_inverse_offers(id, cx);
+            self.abort_agent_acceptances(id, Reason::InvalidOffers, "Agent deactivated", cx);
         }
         self.track_vacating(id, &[]);
         self.update_drain_tracking(id);

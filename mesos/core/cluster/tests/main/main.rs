@@ -3,6 +3,7 @@
 
 mod agent_loss;
 mod agents;
+mod conditions;
 mod conversion;
 mod disks;
 mod drain;

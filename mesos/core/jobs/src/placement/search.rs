@@ -30,6 +30,8 @@ pub(super) enum Urgency {
 struct Candidate {
     /// The job's consecutive launch failures on the agent.
     failures: u32,
+    /// Whether its disk is nearly full.
+    is_under_pressure: bool,
     /// The job's current tasks there.
     current: u32,
     /// All of its tasks there.
@@ -98,8 +100,12 @@ impl Search {
                 shortage.remove(&offered.agent);
             }
             let load = loads.get(&*offered.agent).copied().unwrap_or_default();
-            let candidate =
-                Candidate { failures: job.launch_failures.count(&offered.agent), position, ..load };
+            let candidate = Candidate {
+                failures: job.launch_failures.count(&offered.agent),
+                is_under_pressure: inventory.conditions.is_under_pressure(&offered.agent),
+                position,
+                ..load
+            };
             groups.entry(group).or_default().candidates.insert(candidate);
         }
         let is_partial = offers.are_partial(&version.spec.role);
@@ -113,7 +119,7 @@ impl Search {
     }
 
     /// Returns the least loaded agent of the least loaded group, and that group's index. Agents on which launches
-    /// fail come last.
+    /// fail come last, and those under disk pressure just before them.
     fn best(&self, target: &Target) -> Option<(usize, Candidate)> {
         let stale = match target {
             Target::Required(position) => return self.by_position.get(position).copied(),
@@ -126,8 +132,9 @@ impl Search {
             let candidate = group.candidates.iter().find(is_allowed)?;
             Some((index, *candidate))
         });
-        best_of_groups
-            .min_by_key(|(index, candidate)| (candidate.failures, self.groups[*index].current, *candidate))
+        best_of_groups.min_by_key(|(index, candidate)| {
+            (candidate.failures, candidate.is_under_pressure, self.groups[*index].current, *candidate)
+        })
     }
 
     /// Claims resources in the instance's own room, or else on the best agent that has them. Returns its position.
@@ -163,7 +170,7 @@ impl Search {
         let is_required = matches!(target, Target::Required(_));
         loop {
             let (index, candidate) = self.best(target)?;
-            let is_ideal = candidate.current == 0 && candidate.failures == 0;
+            let is_ideal = candidate.current == 0 && candidate.failures == 0 && !candidate.is_under_pressure;
             if !is_ideal && !is_required && self.is_partial && urgency == Urgency::MayWait {
                 return None;
             }

@@ -9,8 +9,9 @@ use super::model::{Kind, Message, Model, Presence};
 const WIRE_PACKAGES: [&str; 2] = ["mesos.internal", "mesos.internal.log"];
 
 /// Extension messages that are sent in the same way.
-const WIRE_MESSAGES: [&str; 4] = [
+const WIRE_MESSAGES: [&str; 5] = [
     "mesos.ext.v1.AdmitVolumeMessage",
+    "mesos.ext.v1.AgentConditionsMessage",
     "mesos.ext.v1.ClaimVolumesMessage",
     "mesos.ext.v1.VolumeAdmittedMessage",
     "mesos.ext.v1.VolumesClaimedMessage",

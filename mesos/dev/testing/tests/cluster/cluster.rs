@@ -214,6 +214,7 @@ impl Cluster {
                     ))),
                     containerizer: Some(Arc::new(containerizer)),
                     seed: Some(rng.random()),
+                    is_simulated: true,
                     ..Parts::default()
                 };
                 let flags = AgentFlags {

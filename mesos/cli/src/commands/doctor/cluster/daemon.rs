@@ -78,6 +78,10 @@ pub(crate) struct Metrics {
     pub(crate) work_dir_total_bytes: Option<f64>,
     #[serde(rename = "process/work_dir_free_bytes")]
     pub(crate) work_dir_free_bytes: Option<f64>,
+    #[serde(rename = "process/work_dir_total_inodes", default)]
+    pub(crate) work_dir_total_inodes: f64,
+    #[serde(rename = "process/work_dir_free_inodes", default)]
+    pub(crate) work_dir_free_inodes: f64,
     #[serde(rename = "registrar/log/recovered")]
     pub(crate) log_recovered: Option<f64>,
     #[serde(rename = "registrar/log/last_position")]

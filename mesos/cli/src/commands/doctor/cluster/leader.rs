@@ -9,6 +9,7 @@ use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
 
 use crate::address::Address;
+use crate::agent_conditions::Conditions;
 use crate::api::{Api, RequestError};
 use crate::args::{Doctor, Master};
 use crate::commands::doctor::{Fact, reason, within};
@@ -28,6 +29,7 @@ pub(crate) struct LeaderView {
     /// The hostnames of the agents in the registry that have not reregistered with this leader.
     pub(crate) recovered_agents: Vec<String>,
     pub(crate) connection_failures: Fact<Vec<ConnectionFailure>>,
+    pub(crate) conditions: Fact<Conditions>,
     pub(crate) queried_at: SystemTime,
     /// Whether it is that of `mesos local`, which has a job server on its port.
     pub(crate) is_local: bool,
@@ -35,6 +37,7 @@ pub(crate) struct LeaderView {
 
 /// A registered agent.
 pub(crate) struct ListedAgent {
+    pub(crate) id: String,
     pub(crate) hostname: String,
     /// `None` if the master reports an invalid PID.
     pub(crate) address: Option<SocketAddr>,
@@ -69,6 +72,7 @@ impl LeaderView {
             agents: agents.agents.iter().map(ListedAgent::new).collect(),
             recovered_agents: agents.recovered_agents.into_iter().map(|info| info.hostname).collect(),
             connection_failures: connection_failures::fetch(&api).await.map_err(reason),
+            conditions: Conditions::fetch(&api).await.map_err(reason),
             queried_at: SystemTime::now(),
             is_local: api.probe(&api.url("/jobs/health")).await == Some(libprocess::http::StatusCode::OK),
         })
@@ -78,6 +82,7 @@ impl LeaderView {
 impl ListedAgent {
     fn new(agent: &Agent) -> Self {
         Self {
+            id: agent.agent_info.id.clone().unwrap_or_default().value,
             hostname: agent.agent_info.hostname.clone(),
             address: address_of(agent.pid()),
             is_disconnected: !agent.active && !agent.deactivated() && agent.drain_info.is_none(),

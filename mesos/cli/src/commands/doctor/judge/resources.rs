@@ -1,7 +1,7 @@
 //! Open file limits and disk space, of local and remote daemons.
 
 use mesos_auth::Role;
-use mesos_os::Space;
+use mesos_os::Disk;
 
 use super::UPGRADE;
 use crate::commands::doctor::cluster::{Cluster, Daemon};
@@ -14,8 +14,9 @@ pub(super) const OPEN_FILES_MIN: u64 = 8192;
 /// A master connects to every agent, and uses at most 3/8 of its limit for outgoing connections.
 const OPEN_FILES_PER_AGENT: u64 = 3;
 
-/// Less free space than this is an error.
+/// Less free space, or fewer free inodes, than this is an error.
 const FREE_BYTES_MIN: u64 = 1 << 30;
+const FREE_INODES_MIN: u64 = 1000;
 
 /// A smaller free part of the disk is a warning. It is the default of the agent's `--gc_disk_headroom`.
 const FREE_PERCENT_MIN: u64 = 10;
@@ -30,6 +31,24 @@ pub(super) fn judge(cluster: &Cluster) -> Vec<Finding> {
         findings.extend(daemon(agent, OPEN_FILES_MIN));
     }
     findings
+        .extend(cluster.with_role(Role::Framework).filter_map(|server| work_dir(server, &space(server)?)));
+    findings
+}
+
+fn space(daemon: &Daemon) -> Option<Disk> {
+    let metrics = daemon.metrics()?;
+    let free = metrics.work_dir_free_bytes? as u64;
+    Some(Disk {
+        total: metrics.work_dir_total_bytes? as u64,
+        free,
+        available: free,
+        inodes: metrics.work_dir_total_inodes as u64,
+        inodes_free: metrics.work_dir_free_inodes as u64,
+    })
+}
+
+fn work_dir(daemon: &Daemon, space: &Disk) -> Option<Finding> {
+    disk(&daemon.name, daemon.flag("work_dir").unwrap_or("the work directory"), space)
 }
 
 fn daemon(daemon: &Daemon, open_files_min: u64) -> Vec<Finding> {
@@ -43,12 +62,9 @@ fn daemon(daemon: &Daemon, open_files_min: u64) -> Vec<Finding> {
     if limit > 0.0 {
         findings.extend(open_files(&daemon.name, limit as u64, open_files_min));
     }
-    match (metrics.work_dir_total_bytes, metrics.work_dir_free_bytes, daemon.flag("work_dir")) {
-        (Some(total), Some(free), path) => {
-            let space = Space { total: total as u64, free: free as u64 };
-            findings.extend(disk(&daemon.name, path.unwrap_or("the work directory"), &space));
-        }
-        (_, _, Some(path)) if daemon.flag("registry") != Some("in_memory") => {
+    match (space(daemon), daemon.flag("work_dir")) {
+        (Some(space), _) => findings.extend(work_dir(daemon, &space)),
+        (None, Some(path)) if daemon.flag("registry") != Some("in_memory") => {
             findings.push(Finding::unchecked(
                 &daemon.name,
                 &format!("the disk space of {path}"),
@@ -73,13 +89,19 @@ pub(super) fn open_files(subject: &str, limit: u64, needed: u64) -> Option<Findi
     })
 }
 
-pub(super) fn disk(subject: &str, path: &str, space: &Space) -> Option<Finding> {
+pub(super) fn disk(subject: &str, path: &str, space: &Disk) -> Option<Finding> {
     const FIX: &str = "free space or enlarge the file system; on an agent, lower --gc_delay or run \
                        'mesos images prune'";
-    let problem = format!("{path} has {} free of {}", size(space.free), size(space.total));
+    let of_bytes = format!("{path} has {} free of {}", size(space.free), size(space.total));
+    let of_inodes = format!("{path} has {} inodes free of {}", space.inodes_free, space.inodes);
+    let is_low = |free: u64, total: u64| free < total / 100 * FREE_PERCENT_MIN;
     if space.free < FREE_BYTES_MIN {
-        return Some(Finding::error("disk-full", subject, problem, FIX));
+        Some(Finding::error("disk-full", subject, of_bytes, FIX))
+    } else if space.inodes > 0 && space.inodes_free < FREE_INODES_MIN {
+        Some(Finding::error("disk-full", subject, of_inodes, FIX))
+    } else if is_low(space.free, space.total) {
+        Some(Finding::warning("disk-low", subject, of_bytes, FIX))
+    } else {
+        is_low(space.inodes_free, space.inodes).then(|| Finding::warning("disk-low", subject, of_inodes, FIX))
     }
-    (space.free < space.total / 100 * FREE_PERCENT_MIN)
-        .then(|| Finding::warning("disk-low", subject, problem, FIX))
 }

@@ -153,7 +153,7 @@ pub(crate) fn check_accounting(cluster: &Cluster, allocator: &Allocator) {
             offered += &state.offers[offer].resources;
         }
         assert_eq!(offered, agent.offered, "offers of {id}");
-        assert!(agent.is_active() || agent.offers.is_empty(), "{id} is offered");
+        assert!(agent.is_offerable() || agent.offers.is_empty(), "{id} is offered");
         assert_eq!(agent.deactivation, state.deactivated_agents.get(id).copied(), "{id}");
         let mut used: BTreeMap<FrameworkId, Resources> = BTreeMap::new();
         for (framework, tasks) in agent.tasks.iter() {
@@ -220,7 +220,7 @@ pub(crate) fn check_accounting(cluster: &Cluster, allocator: &Allocator) {
     assert_eq!(allocator.frameworks.clone().into_iter().collect::<Vec<_>>(), active);
     for (id, entry) in &allocator.agents {
         let agent = &state.agents[id];
-        assert_eq!(entry.active, agent.is_active(), "{id}");
+        assert_eq!(entry.active, agent.is_offerable(), "{id}");
         assert_eq!(entry.total, agent.total, "total of {id}");
     }
     assert_eq!(allocator.agents.len(), state.agents.len());

@@ -10,8 +10,9 @@ mod quota;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
+use mesos_api::ext::v1::agent_condition::Kind;
 use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
-use mesos_api::ext::v1::{AgentDirectory, agent_directory};
+use mesos_api::ext::v1::{AgentCondition, AgentDirectory, agent_directory};
 use mesos_api::v1::master::response::{
     GetAgents, GetFrameworks, GetState, GetTasks, get_agents, get_frameworks,
 };
@@ -44,6 +45,10 @@ pub(crate) enum Condition {
     Disconnected,
     /// Launches fail.
     DiskFull,
+    /// It reports that it cannot start tasks, and is not offered.
+    Unhealthy,
+    /// It reports disk pressure.
+    UnderPressure,
     /// Its authorizer denies launches.
     Denying,
     /// It runs its tasks, and the master has given it up.
@@ -56,7 +61,7 @@ pub(crate) enum Condition {
 
 impl Condition {
     pub(crate) fn is_registered(self) -> bool {
-        matches!(self, Self::Normal | Self::Deactivated | Self::Disconnected | Self::DiskFull | Self::Denying)
+        !matches!(self, Self::Unreachable | Self::Absent | Self::Unknown)
     }
 
     fn is_connected(self) -> bool {
@@ -451,7 +456,8 @@ impl Model {
             agents.shuffle(&mut Xoshiro256PlusPlus::seed_from_u64(self.now.as_secs() as u64));
         }
         for agent in agents {
-            if !matches!(self.condition(agent), Condition::Normal | Condition::DiskFull | Condition::Denying)
+            let condition = self.condition(agent);
+            if !condition.is_connected() || matches!(condition, Condition::Deactivated | Condition::Unhealthy)
             {
                 continue;
             }
@@ -675,6 +681,16 @@ impl Model {
                 Condition::Unreachable => State::Unreachable,
                 _ => State::Registered,
             });
+            let reported = match self.condition(name) {
+                Condition::Unhealthy => Some(Kind::DiskStalled),
+                Condition::UnderPressure => Some(Kind::DiskPressure),
+                _ => None,
+            };
+            agent.conditions.extend(reported.map(|kind| AgentCondition {
+                kind: Some(kind.into()),
+                prevents_launches: Some(kind == Kind::DiskStalled),
+                ..AgentCondition::default()
+            }));
             agent.deactivated = self.deactivated.contains(name).then_some(true);
             agent.draining = self.drained.contains(name).then_some(true);
             let features = Feature::ALL.into_iter().filter(|it| self.missing_features.get(name) != Some(it));
