@@ -42,9 +42,9 @@ async fn endpoints_metrics_and_offers_follow_the_conditions() {
     for metric in ["slaves_unhealthy", "slaves_active", "conditions/disk_full", "conditions/oversize"] {
         assert_eq!(fixture.metric(&format!("master/{metric}")).await, Some(1.0), "{metric}");
     }
-    let explanation = fixture.get("/roles/explain?role=*").await;
+    let explanation = fixture.get("/roles/explain?role=*").await.json();
     let reason = "agent host1 is not offered, because it cannot start tasks: disk full (/work): no inodes";
-    assert!(explanation.text().contains(reason), "{}", explanation.text());
+    assert_eq!(explanation["reasons"], json!([reason]));
 
     agent.send(AgentConditionsMessage { agent_id, conditions: Vec::new() });
     agent.round_trip(&fixture).await;

@@ -10,6 +10,8 @@ use crate::peer::{Peer, task};
 /// The metrics that always exist, regardless of activity.
 const FIXED: &str = "\
 uptime_secs elected slaves_connected slaves_disconnected slaves_active slaves_inactive slaves_unreachable \
+slaves_unhealthy conditions/disk_pressure conditions/disk_full conditions/disk_failed conditions/disk_stalled \
+conditions/no_processes conditions/no_descriptors conditions/oversize conditions/damaged_record \
 frameworks_connected frameworks_disconnected frameworks_active frameworks_inactive outstanding_offers \
 tasks_staging tasks_starting tasks_running tasks_unreachable tasks_killing \
 event_queue_messages event_queue_dispatches event_queue_http_requests \
