@@ -1,9 +1,11 @@
 //! Checkpoint and volume I/O. All functions block, so they must run outside of actors.
 
-use std::fs::{self, OpenOptions};
-use std::io::{self, Write};
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
+use std::{fs, io};
 
+use mesos_updates::checkpoint::Change;
 use mesos_workload::recovery::Disk;
 use mesos_workload::{File, VolumeRemoval, records};
 
@@ -13,12 +15,10 @@ pub(crate) enum DiskError {
     /// An error of [`stout::fs`], which already names the operation and the path.
     #[error(transparent)]
     Fs(#[from] io::Error),
-    #[error("failed to append to '{}'", path.display())]
-    Append { path: PathBuf, source: io::Error },
+    #[error("the disk has stalled: the write did not finish within {}", stout::duration::format(*.0))]
+    Stalled(Duration),
     #[error("failed to link '{}' to '{}'", link.display(), target.display())]
     Link { link: PathBuf, target: PathBuf, source: io::Error },
-    #[error("failed to truncate '{}'", path.display())]
-    Truncate { path: PathBuf, source: io::Error },
     #[error("failed to remove empty files in '{}'", directory.display())]
     RemoveEmpty { directory: PathBuf, source: io::Error },
     #[error("failed to move the persistent volume {}", path.display())]
@@ -36,13 +36,12 @@ pub(crate) enum DiskError {
 ///
 /// Fails at the first file that cannot be written. Earlier files remain written.
 pub(crate) fn write_files(files: &[File]) -> io::Result<()> {
-    for file in files {
-        if let Some(directory) = file.path.parent() {
-            stout::fs::create_dir_durable(directory)?;
-        }
-        stout::fs::write_atomic(&file.path, &file.content)?;
-    }
-    Ok(())
+    files.iter().try_for_each(|file| write_file(&file.path, &file.content))
+}
+
+fn write_file(path: &Path, content: &[u8]) -> io::Result<()> {
+    path.parent().map_or(Ok(()), stout::fs::create_dir_durable)?;
+    stout::fs::write_atomic(path, content)
 }
 
 /// Like [`write_files`], for a run that may have had tasks with the same IDs. Their terminal updates would make the new
@@ -54,29 +53,19 @@ pub(crate) fn write_task_files(files: &[File]) -> io::Result<()> {
     write_files(files)
 }
 
-/// Durably appends a record to a file, either completely or not at all.
+/// Durably changes a file.
 ///
 /// # Errors
 ///
-/// Fails if the record could not be written. A partial write is rolled back.
-pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), DiskError> {
-    let failed = |source| DiskError::Append { path: path.to_owned(), source };
-    let mut file = match OpenOptions::new().append(true).open(path) {
-        // Create the file together with its first record, so that an empty file can be treated as corrupt.
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            return Ok(write_files(&[File { path: path.to_owned(), content: record.to_vec() }])?);
-        }
-        file => file.map_err(failed)?,
-    };
-    let length = file.metadata().map_err(failed)?.len();
-    let written = file.write_all(record).and_then(|()| file.sync_data());
-    if let Err(error) = written {
-        // A partial record in the middle of the file would make the rest of it unreadable.
-        // Windows cannot truncate through a handle that appends.
-        OpenOptions::new().write(true).open(path).and_then(|file| file.set_len(length)).map_err(failed)?;
-        return Err(failed(error));
+/// Fails if the file cannot be written, or if there is none to append to.
+pub(crate) fn apply(path: &Path, change: &Change) -> io::Result<()> {
+    match change {
+        Change::Append(bytes) => fs::metadata(path).and_then(|_| stout::fs::append(path, bytes)),
+        Change::Replace(content) => write_file(path, content),
+        // A read-only disk refuses even the removal of a file that does not exist.
+        Change::Remove if !path.exists() => Ok(()),
+        Change::Remove => stout::fs::remove_file(path),
     }
-    Ok(())
 }
 
 /// Points each symlink at its target directory, creating the directory and replacing any existing link.
@@ -84,7 +73,7 @@ pub(crate) fn make_links(links: &[(PathBuf, PathBuf)]) -> Result<(), DiskError> 
     for (link, target) in links {
         let failed = |source| DiskError::Link { link: link.clone(), target: target.clone(), source };
         stout::fs::create_dir_durable(target)?;
-        mesos_os::set_alias(target, link).map_err(failed)?;
+        stout::fs::reserve::retry(link, 0, || mesos_os::set_alias(target, link)).map_err(failed)?;
         if let Some(directory) = link.parent() {
             stout::fs::sync_dir(directory)?;
         }
@@ -162,18 +151,6 @@ pub(crate) fn commit_resources(target: &Path, info: &Path) -> io::Result<()> {
     if target_copy.exists() { stout::fs::replace(&target_copy, &info_copy) } else { Ok(()) }
 }
 
-/// Truncates files to the end of their last complete record.
-pub(crate) fn truncate(files: &[(PathBuf, u64)]) -> Result<(), DiskError> {
-    for (path, length) in files {
-        let cut = OpenOptions::new().write(true).open(path).and_then(|file| {
-            file.set_len(*length)?;
-            file.sync_all()
-        });
-        cut.map_err(|source| DiskError::Truncate { path: path.clone(), source })?;
-    }
-    Ok(())
-}
-
 /// Removes empty checkpoint files under a directory, because a later start would treat them as corrupt.
 pub(crate) fn remove_empty_checkpoints(directory: &Path) -> Result<(), DiskError> {
     let failed = |source| DiskError::RemoveEmpty { directory: directory.to_owned(), source };
@@ -227,6 +204,23 @@ impl Disk for StdDisk {
     }
 }
 
+/// The real file system, with the newer content of the checkpoints whose files are behind.
+pub(crate) struct Overlay<'a>(pub(crate) &'a HashMap<PathBuf, Vec<u8>>);
+
+impl Disk for Overlay<'_> {
+    fn read(&self, path: &Path) -> io::Result<Option<Vec<u8>>> {
+        self.0.get(path).map_or_else(|| StdDisk.read(path), |content| Ok(Some(content.clone())))
+    }
+
+    fn directories(&self, path: &Path) -> io::Result<Vec<String>> {
+        StdDisk.directories(path)
+    }
+
+    fn link(&self, path: &Path) -> io::Result<Option<String>> {
+        StdDisk.link(path)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -237,7 +231,7 @@ mod tests {
         let task = [File { path: directory.path().join("t/task.info"), content: b"task".to_vec() }];
         let updates = directory.path().join("t/task.updates");
         // A kill can overtake the first checkpoint.
-        append_record(&updates, b"killed").unwrap();
+        write_file(&updates, b"killed").unwrap();
         write_task_files(&task).unwrap();
         assert_eq!(fs::read(&updates).unwrap(), b"killed");
 
@@ -247,17 +241,14 @@ mod tests {
     }
 
     #[test]
-    fn records_are_appended_and_a_write_error_names_the_file() {
+    fn append_needs_the_beginning_of_the_file() {
         let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("tasks/t/task.updates");
-        append_record(&path, b"one").unwrap();
-        append_record(&path, b"two").unwrap();
+        let path = directory.path().join("task.updates");
+        let append = Change::Append(b"two".to_vec());
+        apply(&path, &append).unwrap_err();
+        apply(&path, &Change::Replace(b"one".to_vec())).unwrap();
+        apply(&path, &append).unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"onetwo");
-        let error = append_record(Path::new("/dev/full"), b"three").unwrap_err();
-        assert!(error.to_string().contains("/dev/full"), "{error}");
-        let cause = stout::error::root_cause(&error);
-        assert!(cause.is::<io::Error>(), "{cause}");
-        assert_eq!(stout::error::chain(&error), format!("{error}: {cause}"));
     }
 
     #[test]
@@ -311,14 +302,5 @@ mod tests {
         let gone = VolumeRemoval { path: path.clone(), keep_root: false, destination: None };
         sync_volumes(std::slice::from_ref(&path), &[gone]).unwrap();
         assert_eq!(fs::read_dir(path).unwrap().count(), 0);
-    }
-
-    #[test]
-    fn partial_last_record_is_truncated() {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("task.updates");
-        fs::write(&path, b"whole-torn").unwrap();
-        truncate(&[(path.clone(), 5)]).unwrap();
-        assert_eq!(fs::read(&path).unwrap(), b"whole");
     }
 }

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use libprocess::{Context, Upid};
+use libprocess::{Context, Future, Upid};
 use mesos_access::{Action, Object, Subject};
 use mesos_api::internal::{
     ExecutorReregisteredMessage, ExecutorToFrameworkMessage, ExitedExecutorMessage, ReconnectExecutorMessage,
@@ -14,6 +14,7 @@ use mesos_workload::{Effect, File, Input, Link, PrepareError, Refusal, Shrink};
 use stout::error::chain;
 use tracing::{error, info, warn};
 
+use crate::checkpoints::WRITE_WAIT_MAX;
 use crate::disk::{self, ResourceSync};
 use crate::process::AgentProcess;
 use crate::runs::{RunJob, is_unknown};
@@ -32,8 +33,7 @@ impl AgentProcess {
                 self.begin_run_job(cx, RunJob::Prepare { run, files, resources: None, tasks });
             }
             Effect::CheckpointFramework(files) => {
-                let key = files.first().map(|file| file.path.display().to_string()).unwrap_or_default();
-                self.begin_run_job(cx, RunJob::Files { key, files });
+                files.into_iter().for_each(|file| drop(self.checkpoints.store(file)));
             }
             Effect::Destroy(container) => self.destroy(cx, &container),
             Effect::InspectDownloads(run) => self.inspect_downloads(cx, run),
@@ -76,15 +76,9 @@ impl AgentProcess {
             Effect::After(wait, input) => {
                 cx.delay(wait, move |agent, cx| agent.step(cx, *input));
             }
-            Effect::Collect(garbage) => self.gc.collect(garbage),
-            Effect::MarkCompleted(path) => {
-                let work = move || disk::write_files(&[File { path, content: Vec::new() }]);
-                cx.run_blocking(work, |_agent, _cx, written| {
-                    if let Err(reason) = written {
-                        warn!(%reason, "failed to mark an executor run as completed");
-                    }
-                });
-            }
+            Effect::Collect(garbage) => self.gc.collect(garbage, mesos_workload::gc::SUCCESS_SPARED),
+            Effect::CollectFailed(garbage) => self.gc.collect(garbage, mesos_workload::gc::FAILURE_SPARED),
+            Effect::MarkCompleted(path) => drop(self.checkpoints.store(File { path, content: Vec::new() })),
             Effect::Attach { run, directory } => self.attach_sandbox(cx, run, directory),
             Effect::SyncResources { resources, operations, content, create, remove } => {
                 let layout = self.workload.layout();
@@ -100,6 +94,9 @@ impl AgentProcess {
             Effect::Reregister => self.reregister(cx),
             Effect::ToProvider(id, message) => self.send_to_provider(id, message),
             Effect::Count(count) => {
+                if matches!(count, mesos_workload::Count::LaunchError) {
+                    self.health.suspect();
+                }
                 if let Some(metrics) = &self.metrics {
                     metrics.count(count);
                 }
@@ -184,7 +181,10 @@ impl AgentProcess {
             self.updates.update(update, file);
             return;
         };
-        cx.run(self.update_container(&container, resources), move |agent, cx, shrunk| {
+        let shrunk = self.update_container(&container, resources);
+        // Releasing a volume writes to the sandbox, whose disk may have stalled.
+        let shrunk = shrunk.after(cx.node().clock(), WRITE_WAIT_MAX, |_| Future::ready(()));
+        cx.run(shrunk, move |agent, cx, shrunk| {
             match shrunk {
                 Ok(_) => {}
                 Err(error) if is_unknown(&error) => {}

@@ -228,7 +228,8 @@ stout::flags! {
 
             /// Treat every recovery error, such as an unreadable checkpoint, as fatal. If false, the agent
             /// counts the error, skips the affected state and continues.
-            strict: bool = true,
+            #[flag(default_is("true, except that the checkpoints of what has ended are set aside and reported"))]
+            strict: Option<bool>,
 
             /// Configuration changes that the agent accepts on restart while keeping its ID and tasks: equal
             /// (no changes), additive, auto (additive, and any change of detected CPUs, memory and disk), or any.
@@ -240,12 +241,13 @@ stout::flags! {
             /// Maximum time to keep the sandboxes of terminated executors.
             gc_delay: Duration = Duration::from_secs(7 * 24 * 3600),
 
-            /// Fraction of the disk to keep free, from 0.0 to 1.0. Sandboxes are garbage collected sooner as
-            /// the disk fills up.
+            /// Fraction of the disk's blocks and inodes to keep free, from 0.0 to 1.0. Sandboxes are garbage
+            /// collected sooner as the disk fills up. Below it, and below 5 GB or 300,000 inodes, the disk is
+            /// under pressure.
             #[flag(check(within(0.0..=1.0)))]
             gc_disk_headroom: f64 = 0.1,
 
-            /// Interval between disk usage checks.
+            /// Longest interval between disk usage checks. A disk with little room is checked more often.
             #[flag(check(at_least(Duration::from_millis(1))))]
             disk_watch_interval: Duration = Duration::from_secs(60),
         }
@@ -278,7 +280,7 @@ stout::flags! {
 
             /// Settings for automatic garbage collection of unused images, as a JSON object with
             /// image_disk_headroom, image_disk_watch_interval and excluded_images. If unset, images are
-            /// pruned only on request.
+            /// removed only under disk pressure, for a pull, and on request.
             #[flag(check(image_gc_config))]
             image_gc_config: Option<serde_json::Value>,
         }
@@ -378,7 +380,7 @@ stout::flags! {
 
             /// Soft limit on the open files of each process in a container that requests none. The hard limit
             /// is the agent's.
-            #[flag(check(at_least(Some(64))), default_is("the agent's soft limit, but at most 65536"))]
+            #[flag(check(at_least(Some(64))), default_is("the agent's soft limit at its start, up to 65536"))]
             default_container_open_files: Option<u64>,
 
             /// Primary handle (the upper 16 bits) of the network class ID assigned to containers, for example
@@ -455,13 +457,14 @@ stout::flags! {
             /// docker/runtime isolator.
             use_image_user: bool,
 
-            /// Interval at which the disk/du isolator measures the disk usage of containers.
+            /// Shortest interval at which a container's disk usage is measured. It is longer for many files.
             #[flag(check(at_least(Duration::from_millis(1))))]
             container_disk_watch_interval: Duration = Duration::from_secs(15),
 
-            /// Enforce the disk resource of containers. The disk/du isolator kills a container that exceeds
-            /// its quota; the disk/xfs isolator makes its writes fail.
-            enforce_container_disk_quota: bool,
+            /// Stop a task that exceeds the disk size that it or its volume declares. If it is set together with
+            /// the disk/du isolator, all disk resources of all containers count; with disk/xfs, writes fail.
+            #[flag(default_is("true, except for tasks and volumes of earlier releases"))]
+            enforce_container_disk_quota: Option<bool>,
 
             /// Range of XFS project IDs that the disk/xfs isolator assigns to sandboxes and persistent
             /// volumes.
@@ -620,7 +623,6 @@ mod tests {
             ("executor_registration_timeout", "1mins"),
             ("executor_shutdown_grace_period", "5secs"),
             ("recover", "reconnect"),
-            ("strict", "true"),
             ("gc_delay", "1weeks"),
             ("gc_disk_headroom", "0.1"),
             ("disk_watch_interval", "1mins"),

@@ -57,8 +57,14 @@ impl AgentProcess {
         }
     }
 
-    /// Applies a message of the master, once each DESTROY up to it is checkpointed.
+    /// Applies a message of the master, once each DESTROY up to it is checkpointed. The kill of a known task does
+    /// not wait, because the disk may have stalled.
     pub(crate) fn step_in_order(&mut self, cx: &mut Context<Self>, input: Input) {
+        if let Input::KillTask { framework, task, .. } = &input
+            && self.workload.framework(framework).is_some_and(|known| known.has_task(&task.value))
+        {
+            return self.step(cx, input);
+        }
         if self.latest_destroy.held.len() >= QUEUED_MESSAGES_MAX {
             warn!("too many messages wait for a checkpoint; reregistering");
             return self.reregister(cx);

@@ -21,6 +21,7 @@ use tokio::sync::watch;
 use tracing::{error, info};
 
 use crate::access::Identity;
+use crate::checkpoints::Checkpoints;
 use crate::claims::Claims;
 use crate::connectivity::Connectivity;
 use crate::executor_environment::HostFiles;
@@ -58,6 +59,7 @@ pub(crate) struct Setup {
     pub(crate) provisioner: Option<Provisioner>,
     pub(crate) version: String,
     pub(crate) started: Time,
+    pub(crate) is_simulated: bool,
     /// The local resource providers, if `--resource_provider_config_dir` or `--local_volumes` is set.
     pub(crate) local_providers: Option<LocalProviders>,
     /// The plugins for external volumes, if `--csi_plugin_config_dir` is set.
@@ -80,8 +82,10 @@ pub(crate) struct AgentProcess {
     /// Randomizes delays so that agents do not all contact the master at once.
     pub(crate) rng: Xoshiro256PlusPlus,
     pub(crate) containerizer: Arc<dyn Containerizer>,
+    pub(crate) checkpoints: Checkpoints,
     pub(crate) updates: Updates,
     pub(crate) gc: GarbageCollector,
+    pub(crate) disks: crate::disk_watch::DiskWatch,
     /// The sandboxes that `/files` has in memory, oldest first.
     pub(crate) attached: VecDeque<crate::sandbox::Attached>,
     pub(crate) metrics: Option<Metrics>,
@@ -112,6 +116,7 @@ pub(crate) struct AgentProcess {
     pub(crate) storage_layouts: StorageLayouts,
     pub(crate) volume_locks: crate::volume_locks::VolumeLocks,
     pub(crate) claims: Claims,
+    pub(crate) health: crate::health::Health,
     pub(crate) admissions: crate::admissions::Admissions,
     pub(crate) latest_destroy: crate::latest_destroy::LatestDestroy,
     /// Publishes the agent's ID once it has registered.
@@ -132,8 +137,12 @@ impl Process for AgentProcess {
         self.start_oversubscription(cx);
         self.updates.report_to(cx.pid());
         self.gc.consult(cx.pid());
+        self.watch_disks(cx);
         self.serve_old_sandboxes();
         self.ensure_latest_destroy(cx);
+        if !self.setup.is_simulated {
+            self.start_probe(cx);
+        }
         let metrics = self.metrics.insert(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
         metrics.add_process_gauges(cx.node(), &self.setup.flags.work_dir);
         if self.setup.provisioner.is_none() {
@@ -162,7 +171,9 @@ impl Process for AgentProcess {
     fn finalize(&mut self, cx: &mut Context<Self>) {
         self.connections.values().for_each(EventStream::close);
         self.updates.terminate();
+        self.checkpoints.terminate();
         self.gc.terminate();
+        self.health.stop_probe();
         self.stop_providers(cx);
         self.publish_outcome(Ok(()));
     }
@@ -214,7 +225,7 @@ impl AgentProcess {
         if let Some(metrics) = &mut self.metrics {
             metrics.recovered(cx.node().metrics(), cx.now() - self.setup.started);
         }
-        crate::recovery::checkpoint_boot_id(self, cx);
+        crate::recovery::checkpoint_boot_id(cx);
         if self.workload.phase() == Phase::Terminating {
             return;
         }

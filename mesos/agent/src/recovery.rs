@@ -1,27 +1,57 @@
 //! Recovery at startup: reads the checkpoints, cleans up, and records the boot ID.
+//!
+//! No write is needed to succeed, so that an agent starts on a full or read-only disk.
 
+mod damage;
+
+use std::cell::LazyCell;
+use std::collections::HashMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use libprocess::{Context, FutureError, Node};
 use mesos_api::v1::AgentInfo;
-use mesos_containerizer_api::Containerizer;
+use mesos_containerizer_api::{Containerizer, LostRecord};
 use mesos_resources::Resources;
+use mesos_updates::checkpoint::Change;
 use mesos_updates::{Stream, TaskKey};
 use mesos_workload::compatible::Policy;
 use mesos_workload::paths::{RunId, id_of};
-use mesos_workload::recovery::{Recovered, RecoveryError, read};
-use mesos_workload::{Effect, File, Garbage, Workload, records};
+use mesos_workload::recovery::{self, CheckpointedState, Host, Liveness, OnDamage, Recovered, RecoveryError};
+use mesos_workload::{Effect, File, Garbage, Layout, Workload, records};
+use stout::error::chain;
 use tracing::{info, warn};
 
-use crate::disk::{self, DiskError, StdDisk};
-use crate::os::boot_id;
+use self::damage::DamageReport;
+use crate::checkpoints::{Checkpoints, Fallback};
+use crate::disk::{self, DiskError, Overlay, StdDisk};
+use crate::flags::AgentFlags;
+use crate::os::{self, boot_id};
 use crate::process::AgentProcess;
 
 /// The results of recovery other than the model itself.
 pub(crate) struct Recovery {
     pub(crate) initial_effects: Vec<Effect>,
     pub(crate) streams: Vec<(TaskKey, Stream, PathBuf)>,
+    pub(crate) backlog: Backlog,
+    pub(crate) damage: Vec<DamageReport>,
+}
+
+/// The checkpoints whose files are not as they should be.
+pub(crate) struct Backlog {
+    fallback: Fallback,
+    /// What the previous agent could only write to the fallback.
+    left: HashMap<PathBuf, Vec<u8>>,
+    repairs: Vec<(PathBuf, Change)>,
+}
+
+impl Backlog {
+    /// Starts the actor that writes checkpoints, with these as its first.
+    pub(crate) fn catch_up(self, node: &Node) -> Checkpoints {
+        let checkpoints = Checkpoints::start(node, self.fallback, self.left);
+        self.repairs.into_iter().for_each(|(path, change)| drop(checkpoints.change(path, change)));
+        checkpoints
+    }
 }
 
 /// An error restoring the agent's state at startup.
@@ -29,12 +59,15 @@ pub(crate) struct Recovery {
 pub(crate) enum RestoreError {
     #[error(transparent)]
     Checkpoints(#[from] RecoveryError),
-    #[error(transparent)]
-    Disk(#[from] DiskError),
-    #[error(transparent)]
-    ForgetAgent(io::Error),
-    #[error("Target checkpointed resources {target} failed to sync")]
-    Sync { target: Resources, source: DiskError },
+    #[error("failed to read the runtime directory '{}'", path.display())]
+    RuntimeDir { path: PathBuf, source: io::Error },
+    #[error(
+        "failed to read the record of the container with process {} from '{}'. Restore the file or the previous \
+         --runtime_dir, end that process, or use --no-strict, which may terminate the container",
+        .0.pid,
+        .0.path.display()
+    )]
+    LostRecord(LostRecord),
     #[error("failed to recover the containers")]
     Containers(#[source] FutureError),
     /// Blocking work panicked, or the node stopped.
@@ -49,22 +82,24 @@ pub(crate) async fn recover(
     gpus: Resources,
     containerizer: &dyn Containerizer,
     policy: Policy,
-    strict: bool,
+    flags: &AgentFlags,
 ) -> Result<Recovery, RestoreError> {
-    let layout = workload.layout().clone();
+    let (layout, on_damage) = (workload.layout().clone(), OnDamage::of_strict_flag(flags.strict));
     let found = {
-        let layout = layout.clone();
-        node.run_blocking(move || read(&StdDisk, &layout, boot_id().as_deref(), strict))
+        let (layout, runtime_dir) = (layout.clone(), flags.runtime_dir.clone());
+        node.run_blocking(move || read(&layout, runtime_dir, on_damage))
     };
-    let found = found.await??;
+    let (mut found, mut backlog) = found.await??;
     add_gpus(workload, &gpus, found.agent.as_ref().and_then(|agent| agent.info.as_ref()));
-    let truncate = found.truncate.clone();
-    let in_order = found.written_atomically && found.errors == 0;
+    let in_order = found.written_atomically && (found.errors == 0 || on_damage == OnDamage::SetAside);
+    let mut damage: Vec<DamageReport> = found.set_aside.drain(..).map(Into::into).collect();
     let mut initial_effects = Vec::new();
     let recovered = workload.recover(found, policy, &mut initial_effects)?;
-    sync_disk(node, workload, &recovered, truncate).await?;
+    let lost = lost_records(node, &flags.runtime_dir, &recovered, on_damage).await?;
+    damage.extend(lost.into_iter().map(Into::into));
+    sync_disk(node, workload, &recovered, &mut initial_effects).await?;
     if !in_order {
-        normalize_checkpoints(node, workload).await?;
+        normalize_checkpoints(node, workload, &mut backlog).await?;
     }
     let containers = recovered.containers.into_iter().map(|container| mesos_containerizer_api::Recovered {
         container_id: container.container,
@@ -88,7 +123,52 @@ pub(crate) async fn recover(
         let file = updates_file(workload, &key)?;
         Some((key, stream, file))
     });
-    Ok(Recovery { initial_effects, streams: streams.collect() })
+    Ok(Recovery { initial_effects, streams: streams.collect(), backlog, damage })
+}
+
+/// Reads the checkpoints, each from its fallback if it has one.
+fn read(
+    layout: &Layout,
+    runtime_dir: PathBuf,
+    on_damage: OnDamage,
+) -> Result<(CheckpointedState, Backlog), RestoreError> {
+    let fallback = Fallback::new(&runtime_dir, layout);
+    let left = fallback.read().map_err(|source| RestoreError::RuntimeDir { path: runtime_dir, source })?;
+    let running = LazyCell::new(os::running_containers);
+    let liveness = |container: &str| match &*running {
+        Some(running) => running.get(container).map_or(Liveness::Ended, |&pid| Liveness::Running { pid }),
+        None => Liveness::Unknown,
+    };
+    let boot_id = boot_id();
+    let host = Host { boot_id: boot_id.as_deref(), liveness: &liveness };
+    let mut found = recovery::read(&Overlay(&left), layout, host, on_damage)?;
+    let repairs = std::mem::take(&mut found.repairs);
+    Ok((found, Backlog { fallback, left, repairs }))
+}
+
+/// Returns the running containers that will be recovered without their records. Fails if there are others.
+async fn lost_records(
+    node: &Node,
+    runtime_dir: &Path,
+    recovered: &Recovered,
+    on_damage: OnDamage,
+) -> Result<Vec<LostRecord>, RestoreError> {
+    let expected: Vec<_> = recovered.containers.iter().map(|it| it.container.clone()).collect();
+    let path = runtime_dir.to_owned();
+    let lost = node.run_blocking(move || {
+        os::lost_records(&path, &expected).map_err(|source| RestoreError::RuntimeDir { path, source })
+    });
+    let mut lost = lost.await??;
+    let is_fatal = |record: &&LostRecord| match on_damage {
+        OnDamage::Fail => true,
+        OnDamage::SetAside => !record.is_recoverable,
+        OnDamage::Skip => false,
+    };
+    if let Some(record) = lost.iter().find(is_fatal) {
+        return Err(RestoreError::LostRecord(record.clone()));
+    }
+    lost.retain(|record| record.is_recoverable);
+    Ok(lost)
 }
 
 /// Adds discovered GPUs, unless the agent has run without any. They would change which frameworks get its offers.
@@ -110,50 +190,50 @@ async fn sync_disk(
     node: &Node,
     workload: &mut Workload,
     recovered: &Recovered,
-    truncate: Vec<(PathBuf, u64)>,
+    effects: &mut Vec<Effect>,
 ) -> Result<(), RestoreError> {
     let layout = workload.layout().clone();
-    let forget = recovered.forget_agent.then(|| layout.latest_agent());
-    let sync = recovered.sync.clone().map(|target| {
-        let changes = mesos_workload::volume_changes(&layout, workload.checkpointed_resources(), &target);
-        (target, changes)
-    });
-    let resources = sync.as_ref().map(|(target, _)| target.clone());
-    let work = move || {
-        disk::truncate(&truncate)?;
-        if let Some(link) = forget {
-            mesos_os::remove_alias(&link).map_err(RestoreError::ForgetAgent)?;
+    if recovered.forget_agent {
+        let link = layout.latest_agent();
+        // The registration replaces the link in any case.
+        if let Err(reason) = node.run_blocking(move || mesos_os::remove_alias(&link)).await? {
+            warn!(%reason, "failed to remove the link to the previous agent");
         }
-        if let Some((target, (create, remove))) = sync {
-            let failed = |source| RestoreError::Sync { target: target.clone(), source };
-            disk::sync_volumes(&create, &remove).map_err(failed)?;
-            disk::commit_resources(&layout.resources_target(), &layout.resources_info())
-                .map_err(|error| failed(error.into()))?;
-        }
-        Ok::<(), RestoreError>(())
+    }
+    let Some(target) = recovered.sync.clone() else { return Ok(()) };
+    let (create, remove) =
+        mesos_workload::volume_changes(&layout, workload.checkpointed_resources(), &target);
+    let work = move || -> Result<(), DiskError> {
+        disk::sync_volumes(&create, &remove)?;
+        Ok(disk::commit_resources(&layout.resources_target(), &layout.resources_info())?)
     };
-    node.run_blocking(work).await??;
-    if let Some(resources) = resources {
-        workload.resources_recovered(resources);
+    match node.run_blocking(work).await? {
+        Ok(()) => workload.resources_recovered(target),
+        Err(error) => {
+            warn!(%target, reason = %chain(&error), "failed to commit the checkpointed resources; retrying");
+            workload.resources_not_recovered(target, effects);
+        }
     }
     Ok(())
 }
 
-/// Normalizes a checkpoint directory that Apache Mesos, a reboot or corruption left behind: records the
-/// agent's IP address and removes empty checkpoints.
-async fn normalize_checkpoints(node: &Node, workload: &Workload) -> Result<(), RestoreError> {
+/// Normalizes a checkpoint directory that Apache Mesos, a reboot or corruption left behind: removes empty
+/// checkpoints, and then records the agent's IP address, which marks the directory as normalized.
+async fn normalize_checkpoints(
+    node: &Node,
+    workload: &Workload,
+    backlog: &mut Backlog,
+) -> Result<(), RestoreError> {
     let Some(id) = &workload.info().id else { return Ok(()) };
     let frameworks = workload.layout().agent_meta(&id.value).join("frameworks");
-    let ip = records::agent_ip(workload.layout(), &id.value, workload.options());
-    let work = move || {
-        disk::remove_empty_checkpoints(&frameworks)?;
-        // A full disk must not prevent the agent from starting, since its garbage collector frees space.
-        if let Err(reason) = disk::write_files(&[ip]) {
-            warn!(%reason, "failed to checkpoint the IP address");
+    match node.run_blocking(move || disk::remove_empty_checkpoints(&frameworks)).await? {
+        Ok(()) => {
+            let ip = records::agent_ip(workload.layout(), &id.value, workload.options());
+            backlog.repairs.push((ip.path, Change::Replace(ip.content)));
         }
-        Ok(())
-    };
-    node.run_blocking(work).await?
+        Err(error) => warn!(reason = %chain(&error), "failed to normalize the checkpoints"),
+    }
+    Ok(())
 }
 
 fn updates_file(workload: &Workload, key: &TaskKey) -> Option<PathBuf> {
@@ -168,21 +248,17 @@ fn updates_file(workload: &Workload, key: &TaskKey) -> Option<PathBuf> {
 }
 
 /// Checkpoints the boot ID. This can wait until executors have reregistered.
-pub(crate) fn checkpoint_boot_id(agent: &AgentProcess, cx: &Context<AgentProcess>) {
-    let path = agent.workload.layout().boot_id();
-    let work = move || match boot_id() {
-        Some(id) => disk::write_files(&[File { path, content: id.into_bytes() }]),
-        None => Ok(()),
-    };
-    cx.run_blocking(work, |_agent, _cx, written| {
-        if let Err(reason) = written {
-            warn!(%reason, "failed to checkpoint the boot ID");
+pub(crate) fn checkpoint_boot_id(cx: &Context<AgentProcess>) {
+    cx.run_blocking(boot_id, |agent, _cx, id| {
+        let path = agent.workload.layout().boot_id();
+        if let Some(id) = id {
+            drop(agent.checkpoints.store(File { path, content: id.into_bytes() }));
         }
     });
 }
 
 /// Returns the directories of previous agents. Must be called before this agent can be assigned a new ID.
-fn other_agents(layout: &mesos_workload::Layout, own: Option<&str>) -> Vec<Garbage> {
+fn other_agents(layout: &Layout, own: Option<&str>) -> Vec<Garbage> {
     let mut paths = directories(&layout.agents());
     paths.extend(directories(&layout.meta().join("slaves")));
     paths.retain(|path| own.is_none_or(|own| !path.ends_with(own)));

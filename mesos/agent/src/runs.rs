@@ -6,22 +6,21 @@ use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess::{Context, Future, FutureError};
+use libprocess::{Context, Future, FutureError, Node};
 use mesos_api::v1::{ContainerId, Resource, TaskId};
 use mesos_containerizer_api::Limits;
 use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Volume};
-use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Termination};
+use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Termination, records};
 use stout::error::chain;
-use tracing::error;
 
-use crate::disk;
+use crate::disk::{self, DiskError};
 use crate::launcher::Launcher;
 use crate::process::AgentProcess;
 use crate::sandbox::write_access_record;
 use crate::volumes::{devices, volumes};
 
-/// The delay before retrying a failed checkpoint.
-const WRITE_RETRY_WAIT: Duration = Duration::from_secs(5);
+/// How long a launch waits for its checkpoints. They take many writes, which a busy disk must have time for.
+const LAUNCH_WRITES_WAIT_MAX: Duration = Duration::from_secs(20);
 
 /// A job for an executor run.
 #[derive(Debug)]
@@ -30,8 +29,6 @@ pub(crate) enum RunJob {
     Launch(Box<Launch>),
     /// Writes checkpoints and updates the container's resources.
     Prepare { run: RunKey, files: Vec<File>, resources: Option<Vec<Resource>>, tasks: Vec<TaskId> },
-    /// Writes checkpoints that no run depends on, retrying until it succeeds.
-    Files { key: String, files: Vec<File> },
 }
 
 impl RunJob {
@@ -40,7 +37,6 @@ impl RunJob {
         match self {
             RunJob::Launch(launch) => &launch.run.container.value,
             RunJob::Prepare { run, .. } => &run.container.value,
-            RunJob::Files { key, .. } => key,
         }
     }
 }
@@ -57,17 +53,19 @@ impl AgentProcess {
         let key = job.key().clone();
         match job {
             RunJob::Launch(launch) => self.launch(cx, *launch, key),
-            RunJob::Files { files, .. } => self.write_with_retry(cx, key, files),
             RunJob::Prepare { run, files, resources, tasks } => {
-                let work = move || disk::write_task_files(&files);
-                cx.run_blocking(work, move |agent, cx, written| match (written, resources) {
-                    (Err(error), _) => {
+                files.iter().filter_map(records::updates_of).for_each(|path| self.checkpoints.abandon(path));
+                let written = write_for_launch(cx.node(), move || Ok(disk::write_task_files(&files)?));
+                cx.run(written, move |agent, cx, written| match (written, resources) {
+                    // The node is shutting down.
+                    (Err(_), _) => {}
+                    (Ok(Err(error)), _) => {
                         let outcome = Err(PrepareError::Checkpoint(chain(&error)));
                         agent.prepared(cx, run, tasks, outcome);
                     }
-                    (Ok(()), Some(resources)) => agent.update_resources(cx, run, tasks, resources),
+                    (Ok(Ok(())), Some(resources)) => agent.update_resources(cx, run, tasks, resources),
                     // The model does not wait for checkpoint-only jobs.
-                    (Ok(()), None) => agent.finish_run_job(cx, &key),
+                    (Ok(Ok(())), None) => agent.finish_run_job(cx, &key),
                 });
             }
         }
@@ -145,12 +143,12 @@ impl AgentProcess {
         } = launch;
         let sandbox = directory.clone();
         let object = self.sandbox_object(&run);
-        let written = cx.node().run_blocking(move || {
+        let written = write_for_launch(cx.node(), move || {
             disk::write_files(&files)?;
             disk::make_links(&links)?;
             // The task can run without the record, because its sandbox is attached.
             let _ = write_access_record(&sandbox, &object);
-            Ok::<(), disk::DiskError>(())
+            Ok(())
         });
         let mut config = ContainerConfig {
             user,
@@ -209,20 +207,6 @@ impl AgentProcess {
         });
     }
 
-    fn write_with_retry(&mut self, cx: &mut Context<Self>, key: String, files: Vec<File>) {
-        let work = move || {
-            let written = disk::write_files(&files);
-            (files, written)
-        };
-        cx.run_blocking(work, move |agent, cx, (files, written)| match written {
-            Ok(()) => agent.finish_run_job(cx, &key),
-            Err(reason) => {
-                error!(%reason, "failed to checkpoint; retrying");
-                cx.delay(WRITE_RETRY_WAIT, move |agent, cx| agent.write_with_retry(cx, key, files));
-            }
-        });
-    }
-
     fn finish_run_job(&mut self, cx: &mut Context<Self>, key: &String) {
         if let Some(next) = self.runs.finish(key) {
             self.do_run_job(cx, next);
@@ -262,6 +246,15 @@ impl AgentProcess {
             cx.node().run(async move { hooks.executor_removed(&executor, &framework).await });
         }
     }
+}
+
+/// Runs the writes without which a task must not start, and fails if the disk stalls.
+fn write_for_launch(
+    node: &Node,
+    work: impl FnOnce() -> Result<(), DiskError> + Send + 'static,
+) -> Future<Result<(), DiskError>> {
+    let stalled = |_| Future::ready(Err(DiskError::Stalled(LAUNCH_WRITES_WAIT_MAX)));
+    node.run_blocking(work).after(node.clock(), LAUNCH_WRITES_WAIT_MAX, stalled)
 }
 
 /// Converts the containerizer's termination into the model's.

@@ -64,6 +64,8 @@ pub struct Parts {
     pub verbosity: Verbosity,
     /// The seed for this agent's generated IDs and randomized delays. Defaults to a random seed.
     pub seed: Option<[u8; 32]>,
+    /// Whether the agent runs in a simulation, and must therefore not probe the health of the real host.
+    pub is_simulated: bool,
 }
 
 /// Receives the outcome when the agent exits.
@@ -124,7 +126,7 @@ pub(crate) async fn spawn(
     let (containerizer, provisioner) = containers.start(node).await?;
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
     let mut workload = Workload::new(options, info, rng.random());
-    let Recovery { initial_effects, streams } =
+    let Recovery { initial_effects, streams, backlog, damage } =
         recover(node, &flags, &mut workload, discovered, &*containerizer).await?;
 
     let authorizer = match parts.authorizer {
@@ -164,20 +166,25 @@ pub(crate) async fn spawn(
         provisioner,
         version: mesos_daemon::version::MESOS_VERSION.to_owned(),
         started,
+        is_simulated: parts.is_simulated,
         local_providers,
         external_volumes,
         profiles,
         extensions,
     };
     let latest_destroy = LatestDestroy::read(node, workload.layout()).await;
+    let disks = crate::disk_watch::DiskWatch::load(node, &setup.flags, workload.layout()).await;
     let registration = crate::registration::new(&setup, &workload);
+    let checkpoints = backlog.catch_up(node);
     let process = AgentProcess {
         setup: Arc::new(setup),
         workload,
         rng,
         containerizer,
-        updates: Updates::start(node, streams),
+        updates: Updates::start(node, checkpoints.clone(), streams),
+        checkpoints,
         gc: GarbageCollector::start(node, gc),
+        disks,
         attached: VecDeque::new(),
         metrics: None,
         leader: None,
@@ -198,12 +205,15 @@ pub(crate) async fn spawn(
         storage_layouts,
         volume_locks: Default::default(),
         claims: Default::default(),
+        health: Default::default(),
         admissions: Default::default(),
         latest_destroy,
         finished: finished_sender,
         registered_id: id_sender,
     };
-    Ok((node.spawn_as(&id, process)?, finished))
+    let pid = node.spawn_as(&id, process)?;
+    pid.tell(|agent, cx| agent.report_damage(cx, damage));
+    Ok((pid, finished))
 }
 
 /// Gives a value to the flags whose defaults depend on the host, and returns those that it cannot enforce.
@@ -294,7 +304,7 @@ async fn recover(
     containerizer: &dyn Containerizer,
 ) -> Result<Recovery, StartError> {
     let policy: Policy = flags.reconfiguration_policy.parse().map_err(invalid("reconfiguration_policy"))?;
-    let recovery = recovery::recover(node, workload, gpus, containerizer, policy, flags.strict).await;
+    let recovery = recovery::recover(node, workload, gpus, containerizer, policy, flags).await;
     let latest = workload.layout().latest_agent();
     recovery.map_err(|error| StartError::Recovery { reason: chain(&error), latest })
 }

@@ -1,26 +1,25 @@
 //! The status update manager actor. It executes the checkpoint, forward and retry effects of `mesos-updates`.
+//!
+//! An update waits for its checkpoint only while the disk works. If it cannot be stored at all, it is forwarded but
+//! not yet acknowledged to its executor, which therefore repeats it to a restarted agent.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::path::PathBuf;
-use std::time::Duration;
 
 use libprocess::{Context, Node, Pid, Process};
 use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::FrameworkId;
+use mesos_updates::checkpoint::{Change, Progress};
 use mesos_updates::{Effect, Input, Manager, Stream, TaskKey, Uuid, record};
-use stout::error::chain;
-use tracing::{debug, error, warn};
+use tracing::{debug, warn};
 
-use crate::disk::append_record;
+use crate::checkpoints::Checkpoints;
 use crate::process::AgentProcess;
-
-/// The delay before retrying a failed record write.
-const WRITE_RETRY_WAIT: Duration = Duration::from_secs(1);
 
 /// An event from the status update manager to the agent.
 #[derive(Debug)]
 pub(crate) enum UpdateEvent {
-    /// The update was accepted, and checkpointed if required.
+    /// The sender no longer needs to keep the update.
     Accepted(TaskKey, Uuid),
     /// The update must be forwarded to the master.
     Forward(Box<StatusUpdate>),
@@ -36,9 +35,22 @@ pub(crate) struct Updates {
 
 impl Updates {
     /// Starts the manager with the recovered streams, each with the path of its checkpoint file.
-    pub(crate) fn start(node: &Node, recovered: Vec<(TaskKey, Stream, PathBuf)>) -> Self {
-        let mut process = UpdatesProcess::default();
-        for (key, stream, file) in recovered {
+    pub(crate) fn start(
+        node: &Node,
+        checkpoints: Checkpoints,
+        recovered: Vec<(TaskKey, Stream, PathBuf)>,
+    ) -> Self {
+        let mut process = UpdatesProcess {
+            manager: Manager::new(),
+            checkpoints,
+            agent: None,
+            files: HashMap::new(),
+            queues: HashMap::new(),
+            writing: HashSet::new(),
+            unstored: HashMap::new(),
+        };
+        for (key, stream, file) in recovered.into_iter().filter(|(_, stream, _)| !stream.finished()) {
+            process.checkpoints.open(file.clone(), record::encode_updates(&stream.snapshot()));
             process.files.insert(key.clone(), file);
             process.manager.recover(key, stream);
         }
@@ -78,7 +90,10 @@ impl Updates {
     /// Closes the streams of a removed framework.
     pub(crate) fn remove_framework(&self, id: FrameworkId) {
         self.pid.tell(move |updates, cx| {
-            updates.files.retain(|key, _| key.framework != id.value);
+            for (_, file) in updates.files.extract_if(|key, _| key.framework == id.value) {
+                updates.checkpoints.close(file);
+            }
+            updates.unstored.retain(|key, _| key.framework != id.value);
             updates.step(cx, Input::RemoveFramework(id));
         });
     }
@@ -89,9 +104,9 @@ impl Updates {
     }
 }
 
-#[derive(Default)]
 struct UpdatesProcess {
     manager: Manager,
+    checkpoints: Checkpoints,
     agent: Option<Pid<AgentProcess>>,
     /// The checkpoint file of each stream.
     files: HashMap<TaskKey, PathBuf>,
@@ -99,10 +114,13 @@ struct UpdatesProcess {
     queues: HashMap<TaskKey, VecDeque<Effect>>,
     /// Streams with a record write in flight.
     writing: HashSet<TaskKey>,
+    /// Streams that a restart would not recover whole, each with the newest update that its sender still keeps.
+    unstored: HashMap<TaskKey, Option<Uuid>>,
 }
 
 impl Process for UpdatesProcess {
     const ID_PREFIX: &'static str = "task-status-update-manager";
+    const IS_ESSENTIAL: bool = true;
 }
 
 impl UpdatesProcess {
@@ -154,8 +172,13 @@ impl UpdatesProcess {
                 return;
             };
             match effect {
-                Effect::Checkpoint { key, record } => self.write(cx, key, record::encode(&*record)),
-                Effect::Accepted { key, uuid } => self.notify_agent(UpdateEvent::Accepted(key, uuid)),
+                Effect::Checkpoint { key, record } => {
+                    self.write(cx, key, Change::Append(record::encode(&*record)))
+                }
+                Effect::Compact { key, records } => {
+                    self.write(cx, key, Change::Replace(record::encode_updates(&records)));
+                }
+                Effect::Accepted { key, uuid } => self.accept(key, uuid),
                 Effect::Forward { update, .. } => self.notify_agent(UpdateEvent::Forward(update)),
                 Effect::RetryAfter { key, retry } => {
                     cx.delay(retry.wait, move |updates, cx| {
@@ -163,8 +186,8 @@ impl UpdatesProcess {
                     });
                 }
                 Effect::Acknowledged { key, finished, .. } => {
-                    if finished {
-                        self.files.remove(&key);
+                    if finished && let Some(file) = self.files.remove(&key) {
+                        self.checkpoints.close(file);
                     }
                     self.notify_agent(UpdateEvent::Acknowledged(key, finished));
                 }
@@ -172,32 +195,53 @@ impl UpdatesProcess {
         }
     }
 
-    fn write(&mut self, cx: &mut Context<Self>, key: TaskKey, bytes: Vec<u8>) {
+    fn write(&mut self, cx: &mut Context<Self>, key: TaskKey, change: Change) {
         let Some(path) = self.files.get(&key).cloned() else {
             // The framework was removed while the record was queued, so it will never be read.
             debug!(%key, "dropping a record for a closed stream");
             return;
         };
         self.writing.insert(key.clone());
-        let work = move || {
-            let written = append_record(&path, &bytes);
-            (bytes, written)
-        };
-        cx.run_blocking(work, move |updates, cx, (bytes, written)| match written {
-            Ok(()) => {
+        let pid = cx.pid();
+        // Unlike tasks, callbacks keep the order of the answers.
+        self.checkpoints.change(path.clone(), change).on_any(move |progress| {
+            let Ok(progress) = progress else { return };
+            pid.tell(move |updates, cx| {
+                match progress {
+                    Progress::Durable => updates.stored(key.clone()),
+                    Progress::InMemory | Progress::Writing => updates.await_storage(cx, key.clone(), path),
+                }
                 updates.writing.remove(&key);
                 updates.drain(cx, &key);
-            }
-            Err(error) => {
-                // The stream is blocked until the record is written.
-                error!(%key, reason = %chain(&error), "failed to checkpoint a status update; retrying");
-                cx.delay(WRITE_RETRY_WAIT, move |updates, cx| {
-                    updates.writing.remove(&key);
-                    updates.write(cx, key.clone(), bytes);
-                    updates.drain(cx, &key);
-                });
+            });
+        });
+    }
+
+    fn await_storage(&mut self, cx: &mut Context<Self>, key: TaskKey, path: PathBuf) {
+        self.unstored.entry(key.clone()).or_default();
+        let pid = cx.pid();
+        self.checkpoints.durable(path).on_any(move |durable| {
+            if durable.is_ok() {
+                pid.tell(move |updates, _cx| updates.stored(key));
             }
         });
+    }
+
+    fn stored(&mut self, key: TaskKey) {
+        if let Some(uuid) = self.unstored.remove(&key).flatten() {
+            self.notify_agent(UpdateEvent::Accepted(key, uuid));
+        }
+    }
+
+    /// Releases the sender of an update. While the stream is not stored, it releases the previous update instead.
+    fn accept(&mut self, key: TaskKey, uuid: Uuid) {
+        let released = match self.unstored.get_mut(&key) {
+            Some(kept) => kept.replace(uuid).filter(|previous| *previous != uuid),
+            None => Some(uuid),
+        };
+        if let Some(uuid) = released {
+            self.notify_agent(UpdateEvent::Accepted(key, uuid));
+        }
     }
 
     fn notify_agent(&self, event: UpdateEvent) {

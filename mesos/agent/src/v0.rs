@@ -18,16 +18,20 @@ use mesos_workload::registration::{self, Confirmation};
 use mesos_workload::{Input, Link, Phase, Subscription};
 use tracing::{info, warn};
 
-use crate::disk;
 use crate::effects::send_to;
+use crate::health::Confirmed;
 use crate::process::AgentProcess;
 
 /// Installs all message handlers.
 pub(crate) fn install(cx: &mut Context<AgentProcess>) {
-    cx.install(|agent, cx, from, message: SlaveRegisteredMessage| {
+    cx.install(|agent, cx, from, confirmed: Confirmed<SlaveRegisteredMessage>| {
+        let Confirmed { message, accepts_conditions } = confirmed;
+        agent.resume_conditions(cx, from, &message.slave_id, accepts_conditions);
         agent.confirmed(cx, from, Confirmation::new(message.slave_id, message.connection, Vec::new()));
     });
-    cx.install(|agent, cx, from, message: SlaveReregisteredMessage| {
+    cx.install(|agent, cx, from, confirmed: Confirmed<SlaveReregisteredMessage>| {
+        let Confirmed { message, accepts_conditions } = confirmed;
+        agent.resume_conditions(cx, from, &message.slave_id, accepts_conditions);
         let confirmation = Confirmation::new(message.slave_id, message.connection, message.reconciliations);
         agent.confirmed(cx, from, confirmation);
     });
@@ -211,16 +215,9 @@ impl AgentProcess {
             self.step(cx, Input::Subscribe { framework, executor, link, kind });
             return;
         };
-        cx.run_blocking(
-            move || disk::write_files(&[file]),
-            move |agent, cx, written| {
-                if let Err(reason) = written {
-                    // The executor keeps running, but will not survive an agent restart.
-                    warn!(%framework, %executor, %reason, "failed to checkpoint the executor's PID");
-                }
-                agent.step(cx, Input::Subscribe { framework, executor, link, kind });
-            },
-        );
+        cx.spawn(self.checkpoints.store(file), move |agent, cx, _| {
+            agent.step(cx, Input::Subscribe { framework, executor, link, kind });
+        });
     }
 
     /// Handles a status update from a v0 executor.

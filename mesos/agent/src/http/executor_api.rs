@@ -2,17 +2,17 @@
 
 use std::time::Duration;
 
-use libprocess::Pid;
 use libprocess::http::{Principal, Request, Response};
+use libprocess::{Future, Pid};
 use mesos_api::media::ContentType;
 use mesos_api::v1::executor::Event;
 use mesos_api::v1::{TaskState, check_info, executor::Call, executor::call::Type, task_status::Source};
 use mesos_daemon::media::{acceptable, decode_call};
 use mesos_daemon::stream::EventStream;
-use mesos_workload::{ExecutorState, File, Input, Link, Phase, Subscription};
+use mesos_updates::checkpoint::Progress;
+use mesos_workload::{ExecutorState, Input, Link, Phase, Subscription};
 
 use super::{ErrorResponse, common};
-use crate::disk;
 use crate::process::AgentProcess;
 
 /// The maximum number of bytes buffered for a slow executor before it is disconnected.
@@ -57,15 +57,10 @@ async fn subscribe(
         let call = call.clone();
         move |agent, _cx| agent.prepare_stream(&call, principal.as_ref())
     });
-    let (number, file) = first.await??;
-    if let Some(file) = file {
-        // Checkpoint that the executor uses HTTP. Otherwise it would be considered lost after a restart.
-        let written = pid.node().run_blocking(move || disk::write_files(&[file])).await;
-        if let Err(reason) = written.map_err(std::io::Error::other).flatten() {
-            return Err(Response::service_unavailable(format!(
-                "failed to checkpoint the executor: {reason}"
-            )));
-        }
+    let (number, checkpoint) = first.await??;
+    if let Some(checkpoint) = checkpoint {
+        // After a restart, the agent waits only for executors that are known to have subscribed.
+        checkpoint.await.map_err(|_| Response::service_unavailable("Agent is shutting down"))?;
     }
     let (stream, response) = EventStream::open(media, STREAM_BYTES_MAX);
     let subscribe = call.subscribe.unwrap_or_default();
@@ -105,12 +100,12 @@ impl AgentProcess {
         &mut self,
         call: &Call,
         principal: Option<&Principal>,
-    ) -> Result<(u64, Option<File>), Response> {
+    ) -> Result<(u64, Option<Future<Progress>>), Response> {
         self.known_executor(call, principal)?;
         self.next_connection += 1;
         let link = Link::Http(self.next_connection);
         let file = self.workload.subscription_file(&call.framework_id, &call.executor_id, &link);
-        Ok((self.next_connection, file))
+        Ok((self.next_connection, file.map(|file| self.checkpoints.store(file))))
     }
 
     /// Returns the state of the calling executor, after checking that it exists and that the principal's

@@ -6,12 +6,14 @@ mod dns;
 mod docker;
 mod executor_socket;
 mod gpus;
+mod held;
 mod images;
 mod isolation;
 mod local_volumes;
 mod peers;
 mod volume_files;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub(crate) use apache::require_drained as check_host;
@@ -20,11 +22,12 @@ pub(crate) use dns::serve as serve_dns;
 pub(crate) use docker::compose as compose_with_docker;
 pub(crate) use executor_socket::serve as serve_executor_socket;
 pub(crate) use gpus::HostGpus;
+pub(crate) use held::{HeldDirectory, open_unlinked};
 use libprocess::Node;
 pub(crate) use local_volumes::LocalVolumes;
 use mesos_api::v1::Resource;
 use mesos_containerizer_api::{Containerizer, CsiVolumesHandle, Helper, Logs};
-pub(crate) use mesos_linux_containerizer::{owner_for, remove_sandbox};
+pub(crate) use mesos_linux_containerizer::{lost_records, owner_for, remove_sandbox};
 use mesos_modules::Extensions;
 pub(crate) use mesos_provisioner::{Backend, Provisioner};
 pub(crate) use peers::{listener_of, process_of};
@@ -44,6 +47,12 @@ pub(crate) fn default_volume_plugins_dir() -> String {
 pub(crate) fn boot_id() -> Option<String> {
     let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
     id.inspect_err(|error| warn!(%error, "failed to read the boot ID")).ok().map(|id| id.trim().to_owned())
+}
+
+/// Returns the process of each running container by its ID, or `None` if the host cannot tell.
+pub(crate) fn running_containers() -> Option<BTreeMap<String, u32>> {
+    let supervisors = mesos_linux_containerizer::Supervisors::find();
+    Some(supervisors.inspect_err(|error| warn!(%error, "failed to list the processes")).ok()?.pids())
 }
 
 /// Starts the Mesos containerizer, and the image provisioner if the flags enable one.

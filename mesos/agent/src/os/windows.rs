@@ -97,6 +97,23 @@ pub(crate) fn listener_of(_: &Caller, _: u32, _: std::net::SocketAddr) -> Option
     None
 }
 
+/// Tasks run as the agent's user, so a link leads to nothing that they could not change themselves.
+pub(crate) struct HeldDirectory(PathBuf);
+
+impl HeldDirectory {
+    pub(crate) fn open(path: &Path) -> std::io::Result<Self> {
+        Ok(Self(path.to_owned()))
+    }
+
+    pub(crate) fn path(&self) -> PathBuf {
+        self.0.clone()
+    }
+}
+
+pub(crate) fn open_unlinked(path: &Path) -> std::io::Result<Option<std::fs::File>> {
+    std::fs::OpenOptions::new().read(true).write(true).open(path).map(Some)
+}
+
 pub(crate) fn default_volume_plugins_dir() -> String {
     String::new()
 }
@@ -104,6 +121,19 @@ pub(crate) fn default_volume_plugins_dir() -> String {
 /// A reboot is no different from a restart, because no container survives either.
 pub(crate) fn boot_id() -> Option<String> {
     None
+}
+
+/// Containers cannot be found without their records.
+pub(crate) fn running_containers() -> Option<std::collections::BTreeMap<String, u32>> {
+    None
+}
+
+/// See [`running_containers`].
+pub(crate) fn lost_records(
+    _runtime_dir: &std::path::Path,
+    _expected: &[mesos_api::v1::ContainerId],
+) -> std::io::Result<Vec<mesos_containerizer_api::LostRecord>> {
+    Ok(Vec::new())
 }
 
 /// Rejects the flags for features of Linux.
@@ -188,6 +218,14 @@ pub(crate) async fn compose_with_docker(
 pub(crate) enum Provisioner {}
 
 impl Provisioner {
+    pub(crate) fn remove_oldest(&self) -> Future<bool> {
+        match *self {}
+    }
+
+    pub(crate) fn before_making_room(&self, _: impl Fn() -> Future<()>) {
+        match *self {}
+    }
+
     pub(crate) fn digest_of(&self, _: &mesos_api::v1::ContainerId) -> Future<Option<String>> {
         match *self {}
     }
@@ -207,6 +245,10 @@ pub(crate) enum LocalVolumes {}
 impl LocalVolumes {
     pub(crate) async fn start(_: &Node, _: &Path, _: &Path, _: &LocalProviders) -> Result<Self, String> {
         Err(UNSUPPORTED.to_owned())
+    }
+
+    pub(crate) fn damaged(&self) -> std::future::Ready<Vec<crate::health::Finding>> {
+        match *self {}
     }
 
     pub(crate) async fn stop(self) {

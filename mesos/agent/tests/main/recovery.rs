@@ -2,12 +2,15 @@
 
 use std::time::Duration;
 
-use mesos_agent::{AgentFlags, StartError};
+use libprocess::WireMessage;
+use mesos_agent::{Agent, AgentFlags, StartError};
+use mesos_api::ext::v1::{ConfirmationExtension, agent_condition::Kind};
+use mesos_api::internal::SlaveRegisteredMessage;
 use mesos_api::v1::{TaskState, executor::event::Type, task_status::Reason};
 
 use crate::fixture::{
-    Executor, Fixture, agent_pid, framework, paused, processes_with, run, run_task, send_update, status,
-    task, tests, until,
+    AGENT_ID, Executor, Fixture, agent_pid, framework, paused, processes_with, run, run_task, send_update,
+    status, task, tests, until,
 };
 use crate::master::Received;
 
@@ -21,6 +24,9 @@ tests![
     additive_policy_accepts_added_resources,
     cleanup_shuts_down_executors_and_then_the_agent,
     corrupt_agent_info_fails_strict_recovery,
+    damaged_record_of_an_ended_task_is_reported_until_it_is_deleted,
+    outdated_or_damaged_boot_id_kills_no_task,
+    lost_runtime_directory_kills_no_task,
     reservations_and_volumes_are_kept,
     volume_survives_a_truncated_target_file,
 ];
@@ -202,13 +208,104 @@ fn corrupt_agent_info_fails_strict_recovery() {
         let error = fixture.try_agent(fixture.flags()).await.unwrap_err().to_string();
         assert!(error.contains("slave.info"), "{error}");
         fixture.crash().await;
-        let agent = fixture.agent(AgentFlags { strict: false, ..fixture.flags() }).await;
+        let agent = fixture.agent(AgentFlags { strict: Some(false), ..fixture.flags() }).await;
         fixture.master.register().await;
         let metrics = fixture.ask(r#"{"type":"GET_METRICS","get_metrics":{}}"#).await;
         let all = metrics["get_metrics"]["metrics"].as_array().unwrap().clone();
         let errors = all.iter().find(|metric| metric["name"] == "slave/recovery_errors").unwrap();
         assert_eq!(errors["value"], 1.0);
         agent.stop().await;
+    });
+}
+
+fn damaged_record_of_an_ended_task_is_reported_until_it_is_deleted() {
+    paused(|mut fixture| async move {
+        fixture.clock.resume();
+        crashed(&mut fixture, true).await;
+        let info = fixture.run_meta("e").join("tasks/t/task.info");
+        std::fs::write(&info, b"").unwrap();
+        let error = fixture.try_agent(fixture.flags()).await.unwrap_err().to_string();
+        assert!(error.contains("task.info"), "the task is still running: {error}");
+        fixture.crash().await;
+        let pid = supervisor(&fixture);
+        nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid as i32), nix::sys::signal::SIGKILL).unwrap();
+        until(|| !is_alive(pid)).await;
+        let agent = fixture.agent(fixture.flags()).await;
+        assert!(reregistered(&mut fixture).await.tasks.is_empty());
+        accept_conditions(&fixture, &agent);
+        let reported = damage(&mut fixture).await;
+        assert!(reported[0].contains(&format!("delete {}", info.display())), "{reported:?}");
+        std::fs::remove_file(&info).unwrap();
+        fixture.clock.pause();
+        fixture.clock.advance(Duration::from_secs(5)).await;
+        fixture.clock.resume();
+        while !damage(&mut fixture).await.is_empty() {}
+        agent.stop().await;
+    });
+}
+
+fn accept_conditions(fixture: &Fixture, agent: &Agent) {
+    let message = SlaveRegisteredMessage { slave_id: AGENT_ID.into(), connection: None };
+    let extension = mesos_api::protobuf::encode(&ConfirmationExtension { accepts_conditions: Some(true) });
+    let (agent, bytes) = (agent_pid(agent), [message.encode_wire(), extension].concat());
+    fixture.master.pid.tell(move |_, cx| cx.send_raw(&agent, SlaveRegisteredMessage::wire_name(), bytes));
+}
+
+/// Waits for the agent's next conditions, and returns the messages about damaged records.
+async fn damage(fixture: &mut Fixture) -> Vec<String> {
+    loop {
+        if let (_, Received::Conditions(conditions)) = fixture.master.next().await {
+            let damaged = conditions.iter().filter(|it| it.kind() == Kind::DamagedRecord);
+            return damaged.map(|condition| condition.message().to_owned()).collect();
+        }
+    }
+}
+
+fn supervisor(fixture: &Fixture) -> u32 {
+    std::fs::read_to_string(fixture.run_meta("e").join("pids/forked.pid")).unwrap().trim().parse().unwrap()
+}
+
+fn is_alive(pid: u32) -> bool {
+    stout::proc::stat(pid).unwrap().is_some_and(|stat| !stat.has_exited())
+}
+
+/// Starts an agent, and checks that the task of [`crashed`] still runs.
+async fn assert_survives(fixture: &mut Fixture) -> Agent {
+    while fixture.master.received.try_recv().is_ok() {}
+    let agent = fixture.agent(fixture.flags()).await;
+    let mut executor = Executor::subscribe(fixture, "e").await;
+    assert_eq!(executor.kind().await, Some(Type::Subscribed));
+    assert_eq!(reregistered(fixture).await.tasks[0].state(), TaskState::TaskRunning);
+    assert!(is_alive(supervisor(fixture)));
+    agent
+}
+
+fn outdated_or_damaged_boot_id_kills_no_task() {
+    run(|mut fixture| async move {
+        crashed(&mut fixture, true).await;
+        let path = fixture.work_dir().join("meta/boot_id");
+        let current = std::fs::read_to_string(&path).unwrap();
+        for written in ["11111111-2222-3333-4444-555555555555", &current[..18]] {
+            std::fs::write(&path, written).unwrap();
+            assert_survives(&mut fixture).await;
+            until(|| std::fs::read_to_string(&path).unwrap() == current).await;
+            fixture.crash().await;
+        }
+        assert_survives(&mut fixture).await.leave().await;
+    });
+}
+
+fn lost_runtime_directory_kills_no_task() {
+    run(|mut fixture| async move {
+        crashed(&mut fixture, true).await;
+        let containers = fixture.flags().runtime_dir.join("containers");
+        let aside = containers.with_extension("aside");
+        std::fs::rename(&containers, &aside).unwrap();
+        let error = fixture.try_agent(fixture.flags()).await.unwrap_err().to_string();
+        assert!(error.contains(containers.to_str().unwrap()), "{error}");
+        fixture.crash().await;
+        std::fs::rename(&aside, &containers).unwrap();
+        assert_survives(&mut fixture).await.leave().await;
     });
 }
 
@@ -248,7 +345,7 @@ fn volume_survives_a_truncated_target_file() {
         let error = fixture.try_agent(fixture.flags()).await.unwrap_err().to_string();
         assert!(error.contains("resources.target"), "{error}");
         fixture.crash().await;
-        let agent = fixture.agent(AgentFlags { strict: false, ..fixture.flags() }).await;
+        let agent = fixture.agent(AgentFlags { strict: Some(false), ..fixture.flags() }).await;
         assert_eq!(reregistered(&mut fixture).await.checkpointed_resources, resources);
         assert!(fixture.work_dir().join("volumes/roles/web/v").is_dir());
         agent.stop().await;

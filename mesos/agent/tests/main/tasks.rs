@@ -25,7 +25,6 @@ tests![
     executor_is_destroyed_after_the_grace_period,
     sandbox_of_a_running_executor_can_be_read,
     framework_messages_are_delivered_in_both_directions,
-    update_is_delayed_until_its_checkpoint_succeeds,
     task_that_cannot_be_checkpointed_is_not_started,
     volume_is_linked_into_the_sandbox_while_a_task_uses_it,
     out_of_memory_task_reports_the_limitation,
@@ -236,31 +235,6 @@ fn framework_messages_are_delivered_in_both_directions() {
         };
         assert_eq!(message.data, b"pong");
         agent.stop().await;
-    });
-}
-
-fn update_is_delayed_until_its_checkpoint_succeeds() {
-    paused(|mut fixture| async move {
-        fixture.clock.resume();
-        let (agent, mut executor) = started(&mut fixture, true).await;
-        // Replace the file with a directory, so that writes fail even for root.
-        let file = fixture.run_meta("e").join("tasks/t/task.updates");
-        std::fs::create_dir(&file).unwrap();
-        fixture.clock.pause();
-        send_update(&fixture, "e", "t", "TASK_RUNNING", 1).await;
-        for _ in 0..3 {
-            fixture.clock.advance(Duration::from_secs(1)).await;
-        }
-        // The agent may have repeated its registration.
-        while let Ok((_, received)) = fixture.master.received.try_recv() {
-            assert!(matches!(received, Received::Register(_)), "{received:?} was sent before the checkpoint");
-        }
-        std::fs::remove_dir(&file).unwrap();
-        fixture.clock.advance(Duration::from_secs(1)).await;
-        fixture.clock.resume();
-        assert_eq!(executor.kind().await, Some(Type::Acknowledged));
-        assert_eq!(fixture.master.update().await.status.state(), TaskState::TaskRunning);
-        agent.leave().await;
     });
 }
 

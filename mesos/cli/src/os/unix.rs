@@ -82,12 +82,19 @@ pub(crate) fn resize_events() -> anyhow::Result<Signal> {
 /// Uses an `fcntl` lock, which children do not inherit. A `flock` lock would outlive a killed agent in any
 /// child that is between fork and exec.
 pub(crate) fn lock_file(path: &Path) -> Result<File, TryLockError> {
-    let file =
-        File::options().create(true).append(true).mode(0o600).open(path).map_err(TryLockError::Error)?;
-    let whole = libc::flock { l_type: libc::F_WRLCK as _, l_whence: 0, l_start: 0, l_len: 0, l_pid: 0 };
-    match fcntl(&file, FcntlArg::F_SETLK(&whole)) {
-        Ok(_) => Ok(file),
-        Err(Errno::EAGAIN | Errno::EACCES) => Err(TryLockError::WouldBlock),
+    let (opened, kind) = match File::options().create(true).append(true).mode(0o600).open(path) {
+        // A file that is open for reading can only have a shared lock.
+        Err(error) if error.kind() == std::io::ErrorKind::ReadOnlyFilesystem && path.exists() => {
+            (File::open(path), libc::F_RDLCK)
+        }
+        opened => (opened, libc::F_WRLCK),
+    };
+    let file = opened.map_err(TryLockError::Error)?;
+    let own = libc::flock { l_type: kind as _, l_whence: 0, l_start: 0, l_len: 0, l_pid: 0 };
+    let mut other = libc::flock { l_type: libc::F_WRLCK as _, ..own };
+    match fcntl(&file, FcntlArg::F_SETLK(&own)).and_then(|_| fcntl(&file, FcntlArg::F_GETLK(&mut other))) {
+        Ok(_) if i32::from(other.l_type) == libc::F_UNLCK => Ok(file),
+        Ok(_) | Err(Errno::EAGAIN | Errno::EACCES) => Err(TryLockError::WouldBlock),
         Err(error) => Err(TryLockError::Error(error.into())),
     }
 }

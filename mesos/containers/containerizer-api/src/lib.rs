@@ -38,6 +38,6 @@ pub use mesos_os::{ExitStatus, Signal};
 pub use metrics::Metrics;
 pub use rotation::{Logs, Rotation};
 pub use standalone::StandaloneSandboxes;
-pub use termination::{Launched, Recovered, Termination};
+pub use termination::{Launched, LostRecord, Recovered, Termination};
 pub use timeline::{ContainerState, Timeline};
 pub use window_size::WindowSize;

@@ -66,3 +66,14 @@ pub struct Recovered {
     /// The allocated resources.
     pub resources: Vec<v1::Resource>,
 }
+
+/// A running container whose record in the runtime directory is damaged or missing.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LostRecord {
+    /// The file with the record.
+    pub path: PathBuf,
+    /// The process that was started for the container.
+    pub pid: u32,
+    /// Whether the container is recovered without the record. If not, recovery destroys or abandons it.
+    pub is_recoverable: bool,
+}

@@ -10,6 +10,7 @@ use procfs_core::{FromRead, Uptime};
 use stout::proc;
 
 use crate::runtime::{ContainerDir, RuntimeDir};
+use crate::supervisors::supervised_directory;
 
 /// The tolerance for comparing a process's start with a file's modification time.
 const CLOCK_TOLERANCE: Duration = Duration::from_secs(5);
@@ -28,7 +29,8 @@ pub fn apache_mesos_processes(runtime_dir: &Path, mut pid_files: Vec<PathBuf>) -
             false => own.extend(directory.read_number::<u32>(ContainerDir::PID).ok().flatten()),
         }
     }
-    Ok(pid_files.iter().filter_map(|file| running(file)).filter(|pid| !own.contains(pid)).collect())
+    let is_foreign = |pid: &u32| !own.contains(pid) && supervised_directory(*pid).is_none();
+    Ok(pid_files.iter().filter_map(|file| running(file)).filter(is_foreign).collect())
 }
 
 fn running(pid_file: &Path) -> Option<u32> {

@@ -11,6 +11,10 @@ use tokio::net::unix::pipe::Receiver;
 const POLL_INTERVAL_MIN: Duration = Duration::from_millis(5);
 const POLL_INTERVAL_MAX: Duration = Duration::from_millis(100);
 
+/// The interval for polling `/proc` in addition to a pidfd, which stays silent while one thread of an exited process
+/// waits for a stalled disk.
+const STUCK_THREAD_POLL_INTERVAL: Duration = Duration::from_secs(10);
+
 /// A pid and start time, which together identify a process even if the pid is reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Identity {
@@ -58,7 +62,14 @@ async fn wait_with_pidfd(process: Identity) -> Option<()> {
     }
     // This is not a pipe, but nothing is read from it. It is how tokio can wait for an arbitrary descriptor
     // without `unsafe`.
-    Receiver::from_owned_fd_unchecked(descriptor).ok()?.readable().await.ok()
+    let pidfd = Receiver::from_owned_fd_unchecked(descriptor).ok()?;
+    loop {
+        match tokio::time::timeout(STUCK_THREAD_POLL_INTERVAL, pidfd.readable()).await {
+            Ok(readable) => return readable.ok(),
+            Err(_) if process.has_exited() => return Some(()),
+            Err(_) => {}
+        }
+    }
 }
 
 #[cfg(test)]

@@ -5,9 +5,9 @@
 //! tasks on an agent. Neither does I/O or reads a clock: each [`Input`] produces [`Effect`]s, which the
 //! caller executes in order.
 //!
-//! An [`Effect::Checkpoint`] always precedes the effects that report the checkpointed data. A caller that
-//! executes effects in order and stops at a failure therefore never acknowledges anything that a restart
-//! would lose. [`record`] encodes and decodes the checkpoint file.
+//! An [`Effect::Checkpoint`] always precedes the effects that report the checkpointed data, and an
+//! [`Effect::Compact`] keeps the file short. [`record`] encodes and decodes the file, and [`checkpoint`] decides
+//! how it is written, also to a disk that fails.
 //!
 //! ```
 //! use mesos_api::{internal::StatusUpdate, v1};
@@ -30,8 +30,9 @@
 
 #![forbid(unsafe_code)]
 
+pub mod checkpoint;
+mod history;
 mod manager;
-mod recent_uuids;
 pub mod record;
 mod retry;
 mod stream;

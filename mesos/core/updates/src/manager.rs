@@ -81,12 +81,19 @@ pub enum Input {
 /// An action for the caller to execute. Effects must be executed in order.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Effect {
-    /// Durably append this record to the stream's file before continuing.
+    /// Append this record to the stream's file before continuing.
     Checkpoint {
         /// The stream whose file to append to.
         key: TaskKey,
         /// The record to append.
         record: Box<StatusUpdateRecord>,
+    },
+    /// Replace the stream's file with these records before continuing.
+    Compact {
+        /// The stream whose file to replace.
+        key: TaskKey,
+        /// The records that restore the stream.
+        records: Vec<StatusUpdateRecord>,
     },
     /// The update was accepted, so its sender can stop retrying.
     Accepted {
@@ -125,6 +132,7 @@ impl Effect {
     pub fn key(&self) -> &TaskKey {
         match self {
             Effect::Checkpoint { key, .. }
+            | Effect::Compact { key, .. }
             | Effect::Accepted { key, .. }
             | Effect::Forward { key, .. }
             | Effect::RetryAfter { key, .. }
@@ -283,9 +291,7 @@ impl Manager {
             out.push(Effect::Accepted { key, uuid });
             return Ok(());
         };
-        if let Some(record) = appended.record {
-            out.push(Effect::Checkpoint { key: key.clone(), record: Box::new(record) });
-        }
+        out.extend(appended.record.map(|record| store(&key, stream, record)));
         out.push(Effect::Accepted { key: key.clone(), uuid });
         if appended.first && !self.paused {
             push_sent(&key, stream.send(), out);
@@ -298,9 +304,7 @@ impl Manager {
             return Err(Rejected::UnknownStream(key));
         };
         let done = stream.acknowledge(uuid)?;
-        if let Some(record) = done.record {
-            out.push(Effect::Checkpoint { key: key.clone(), record: Box::new(record) });
-        }
+        out.extend(done.record.map(|record| store(&key, stream, record)));
         out.push(Effect::Acknowledged { key: key.clone(), uuid, finished: done.finished });
         if done.finished {
             self.streams.remove(&key);
@@ -308,6 +312,14 @@ impl Manager {
             push_sent(&key, stream.send(), out);
         }
         Ok(())
+    }
+}
+
+/// Returns the effect that brings the file of a stream up to date with its newest record.
+fn store(key: &TaskKey, stream: &mut Stream, record: StatusUpdateRecord) -> Effect {
+    match stream.compact() {
+        Some(records) => Effect::Compact { key: key.clone(), records },
+        None => Effect::Checkpoint { key: key.clone(), record: Box::new(record) },
     }
 }
 
@@ -335,6 +347,7 @@ mod tests {
             .iter()
             .map(|effect| match effect {
                 Effect::Checkpoint { record, .. } => written(record),
+                Effect::Compact { .. } => "compact".to_owned(),
                 Effect::Accepted { uuid, .. } => format!("ok {}", uuid.0[0]),
                 Effect::Forward { update, .. } => {
                     format!("send {}", first(update.uuid.as_deref().unwrap_or_default()))
@@ -370,6 +383,15 @@ mod tests {
         assert_eq!(apply(&mut manager, ack(1)), ["write ack 1", "acked 1", "send 2", "retry 10"]);
         assert_eq!(apply(&mut manager, ack(2)), ["write ack 2", "end 2"]);
         assert_eq!(manager.streams(), 0);
+    }
+
+    #[test]
+    fn long_file_is_compacted_in_place_of_an_append() {
+        let mut manager = Manager::new();
+        let acknowledgements = vec![test::ack(9); 1000];
+        manager.recover(test::key(), Stream::replay(&acknowledgements));
+        assert_eq!(apply(&mut manager, new(1, TaskRunning, true)), ["compact", "ok 1"]);
+        assert_eq!(apply(&mut manager, ack(1)), ["write ack 1", "acked 1"]);
     }
 
     #[test]

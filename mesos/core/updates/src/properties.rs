@@ -49,6 +49,7 @@ impl World {
         for effect in out {
             match effect {
                 Effect::Checkpoint { record, .. } => self.disk.push(*record),
+                Effect::Compact { records, .. } => self.disk = records,
                 Effect::Accepted { uuid, .. } => {
                     assert!(self.on_disk(uuid), "accepted before it was written");
                     if !self.accepted.contains(&uuid.0[0]) {
@@ -106,7 +107,8 @@ proptest! {
                 Step::Resume => world.apply(Input::Resume),
                 Step::Restart => {
                     world.manager = Manager::new();
-                    world.manager.recover(test::key(), Stream::replay(&world.disk));
+                    let snapshot = Stream::replay(&world.disk).snapshot();
+                    world.manager.recover(test::key(), Stream::replay(&snapshot));
                     world.timers.clear();
                 }
             }

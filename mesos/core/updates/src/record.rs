@@ -4,7 +4,10 @@
 //! order. Records are appended to `task.updates`, so a crash may leave a partial record at the end. [`split`]
 //! skips it and reports its offset so that the caller can truncate the file.
 
-use mesos_api::{Message, internal::StatusUpdateRecord, protobuf};
+use mesos_api::internal::{StatusUpdate, StatusUpdateRecord, status_update_record::Type};
+use mesos_api::{Message, protobuf};
+
+use crate::Uuid;
 
 /// The maximum record size. A larger length prefix indicates corruption.
 pub const RECORD_BYTES_MAX: usize = 64 * 1024 * 1024;
@@ -46,6 +49,19 @@ pub fn frame(message: &[u8]) -> Vec<u8> {
 /// Encodes a message and prefixes it with its length.
 pub fn encode<M: Message>(message: &M) -> Vec<u8> {
     frame(&mesos_api::protobuf::encode(message))
+}
+
+/// Encodes a `task.updates` file.
+pub fn encode_updates(records: &[StatusUpdateRecord]) -> Vec<u8> {
+    records.iter().flat_map(encode).collect()
+}
+
+pub(crate) fn update(update: StatusUpdate) -> StatusUpdateRecord {
+    StatusUpdateRecord { r#type: Type::Update as i32, update: Some(update), uuid: None }
+}
+
+pub(crate) fn acknowledgement(uuid: Uuid) -> StatusUpdateRecord {
+    StatusUpdateRecord { r#type: Type::Ack as i32, update: None, uuid: Some(uuid.to_vec()) }
 }
 
 /// The records of a file.

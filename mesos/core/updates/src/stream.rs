@@ -1,14 +1,21 @@
-use std::collections::VecDeque;
+use std::collections::{HashSet, VecDeque};
 
 use mesos_api::internal::{StatusUpdate, StatusUpdateRecord, status_update_record};
+use mesos_api::v1::task_status::Reason;
 
-use crate::recent_uuids::RecentUuids;
-use crate::{RETRY_WAIT_MIN, Rejected, Retry, Uuid};
+use crate::history::History;
+use crate::{RETRY_WAIT_MIN, Rejected, Retry, Uuid, record};
 
 /// The maximum number of unacknowledged updates per task. A terminal update is always accepted.
 ///
-/// This limits memory use when a task has frequent checks and its framework does not acknowledge updates.
+/// This limits memory use when a task sends frequent updates and its framework does not acknowledge them.
 pub const PENDING_MAX: usize = 10_000;
+
+/// The number of unacknowledged updates from which the result of a check replaces the previous one.
+const PENDING_CHECKS_MAX: usize = 100;
+
+/// A file is compacted when it has this many records more than twice those that restore its stream.
+const SURPLUS_RECORDS_MAX: usize = 64;
 
 /// The status updates of one task, oldest first, and their delivery state.
 ///
@@ -17,8 +24,11 @@ pub const PENDING_MAX: usize = 10_000;
 #[derive(Debug, Default)]
 pub struct Stream {
     checkpoint: bool,
-    seen: RecentUuids,
+    history: History,
     pending: VecDeque<(Uuid, StatusUpdate)>,
+    pending_uuids: HashSet<Uuid>,
+    /// The number of records in the checkpoint file.
+    records: usize,
     /// The state in the newest update, which the master uses for resource accounting.
     latest: Option<i32>,
     terminal: bool,
@@ -43,10 +53,10 @@ impl Stream {
 
     /// Rebuilds a stream from its checkpointed records.
     ///
-    /// Acknowledgements of unknown updates are ignored, as are updates that could never have been accepted.
+    /// Updates that could never have been accepted are ignored.
     pub fn replay<'a>(records: impl IntoIterator<Item = &'a StatusUpdateRecord>) -> Self {
         let mut stream = Stream::new(true);
-        for record in records {
+        for (position, record) in records.into_iter().enumerate() {
             match record.r#type() {
                 status_update_record::Type::Update => {
                     if let Some(update) = &record.update {
@@ -57,17 +67,64 @@ impl Stream {
                 status_update_record::Type::Ack => {
                     if let Some(uuid) = record.uuid.as_deref().and_then(|bytes| Uuid::from_slice(bytes).ok())
                     {
-                        stream.pending.retain(|(pending, _)| *pending != uuid);
+                        stream.move_to_history(uuid);
                     }
                 }
             }
+            stream.records = position + 1;
         }
         stream
+    }
+
+    /// Returns the fewest records that restore the stream. Their number does not grow with the acknowledged updates.
+    pub fn snapshot(&self) -> Vec<StatusUpdateRecord> {
+        let pending = self.pending.iter().map(|(_, update)| record::update(update.clone()));
+        self.history.records().chain(pending).collect()
+    }
+
+    /// Returns the records to replace the checkpoint file with, if it has grown too long.
+    pub fn compact(&mut self) -> Option<Vec<StatusUpdateRecord>> {
+        let needed = self.history.records_max() + self.pending.len();
+        if self.records < 2 * needed + SURPLUS_RECORDS_MAX {
+            return None;
+        }
+        let snapshot = self.snapshot();
+        self.records = snapshot.len();
+        Some(snapshot)
+    }
+
+    fn move_to_history(&mut self, uuid: Uuid) {
+        self.history.add_uuid(uuid);
+        if self.pending_uuids.remove(&uuid)
+            && let Some(position) = self.pending.iter().position(|(pending, _)| *pending == uuid)
+            && let Some((_, update)) = self.pending.remove(position)
+            && self.checkpoint
+        {
+            self.history.add_update(uuid, update);
+        }
+    }
+
+    /// Drops the newest pending update if many are pending and `next` only repeats its check.
+    fn drop_superseded(&mut self, next: &StatusUpdate) {
+        if self.pending.len() < PENDING_CHECKS_MAX || !is_check_result(next) {
+            return;
+        }
+        let is_superseded = |(_, last): &mut (Uuid, StatusUpdate)| {
+            is_check_result(last) && last.status.state == next.status.state
+        };
+        if let Some((uuid, _)) = self.pending.pop_back_if(is_superseded) {
+            self.pending_uuids.remove(&uuid);
+        }
     }
 
     /// Returns whether the stream is checkpointed.
     pub fn checkpoint(&self) -> bool {
         self.checkpoint
+    }
+
+    /// Returns whether the terminal update was received.
+    pub fn has_ended(&self) -> bool {
+        self.terminal
     }
 
     /// Returns whether the terminal update was received and all updates were acknowledged.
@@ -89,24 +146,22 @@ impl Stream {
     pub fn update(&mut self, update: StatusUpdate) -> Result<Option<Appended>, Rejected> {
         let bytes = update.uuid.as_deref().ok_or(Rejected::NoUuid)?;
         let uuid = Uuid::from_slice(bytes).map_err(|_| Rejected::NoUuid)?;
-        if self.seen.contains(uuid) {
+        if self.pending_uuids.contains(&uuid) || self.history.contains(uuid) {
             return Ok(None);
         }
         if self.terminal {
             return Err(Rejected::AfterTerminal { uuid });
         }
         let terminal = update.status.state().is_terminal();
+        self.drop_superseded(&update);
         if self.pending.len() >= PENDING_MAX && !terminal {
             return Err(Rejected::TooMany { uuid });
         }
-        self.seen.insert(uuid);
+        self.pending_uuids.insert(uuid);
         self.terminal = terminal;
         self.latest = Some(update.status.state);
-        let record = self.checkpoint.then(|| StatusUpdateRecord {
-            r#type: status_update_record::Type::Update as i32,
-            update: Some(update.clone()),
-            uuid: None,
-        });
+        self.records += usize::from(self.checkpoint);
+        let record = self.checkpoint.then(|| record::update(update.clone()));
         self.pending.push_back((uuid, update));
         Ok(Some(Appended { record, first: self.pending.len() == 1 }))
     }
@@ -121,13 +176,10 @@ impl Stream {
         if expected != Some(uuid) {
             return Err(Rejected::Unexpected { uuid, expected });
         }
-        self.pending.pop_front();
+        self.move_to_history(uuid);
         self.attempt += 1;
-        let record = self.checkpoint.then(|| StatusUpdateRecord {
-            r#type: status_update_record::Type::Ack as i32,
-            update: None,
-            uuid: Some(uuid.to_vec()),
-        });
+        self.records += usize::from(self.checkpoint);
+        let record = self.checkpoint.then(|| record::acknowledgement(uuid));
         Ok(Acknowledged { record, finished: self.finished() })
     }
 
@@ -157,6 +209,11 @@ impl Stream {
         update.latest_state = self.latest;
         Some((update, retry))
     }
+}
+
+fn is_check_result(update: &StatusUpdate) -> bool {
+    let reasons = [Reason::TaskCheckStatusUpdated, Reason::TaskHealthCheckStatusUpdated];
+    reasons.iter().any(|reason| update.status.reason == Some(*reason as i32))
 }
 
 /// The result of appending a new update.
@@ -248,6 +305,46 @@ mod tests {
         let rejected = stream.update(numbered(1 << 20, TaskRunning));
         assert!(matches!(rejected, Err(Rejected::TooMany { .. })));
         assert!(stream.update(numbered(1 << 21, TaskFinished)).unwrap().is_some());
+    }
+
+    fn health_change(number: u32) -> (Uuid, StatusUpdate) {
+        let uuid = Uuid(u128::from(number).to_be_bytes());
+        let mut change = StatusUpdate { uuid: Some(uuid.to_vec()), ..update(0, TaskRunning) };
+        change.status.set_reason(Reason::TaskHealthCheckStatusUpdated);
+        change.status.healthy = Some(number.is_multiple_of(2));
+        (uuid, change)
+    }
+
+    #[test]
+    fn file_stays_short_and_restores_the_latest_status() {
+        let mut file = vec![record(1, TaskStarting), ack(1)];
+        let mut stream = Stream::replay(&file);
+        for (uuid, change) in (0..3000).map(health_change) {
+            file.extend(stream.update(change).unwrap().unwrap().record);
+            file.extend(stream.acknowledge(uuid).unwrap().record);
+            file = stream.compact().unwrap_or(file);
+            assert!(file.len() < 600, "{} records", file.len());
+        }
+        let snapshot = Stream::replay(&file).snapshot();
+        let kept: Vec<_> = snapshot.iter().filter_map(|record| record.update.clone()).collect();
+        assert_eq!(kept, [update(1, TaskStarting), health_change(2999).1]);
+        let mut restored = Stream::replay(&snapshot);
+        assert_eq!(restored.pending(), 0);
+        assert_eq!(restored.update(health_change(2900).1), Ok(None), "a duplicate");
+        assert_eq!(restored.compact(), None);
+    }
+
+    #[test]
+    fn latest_check_result_replaces_the_previous_one_while_many_are_pending() {
+        let mut stream = Stream::new(true);
+        let mut file = Vec::new();
+        for (_, change) in (0..1000).map(health_change) {
+            file.extend(stream.update(change).unwrap().unwrap().record);
+            file = stream.compact().unwrap_or(file);
+        }
+        assert!(file.len() < 3 * PENDING_CHECKS_MAX, "{} records", file.len());
+        let pending = Stream::replay(&file).snapshot().into_iter().filter_map(|record| record.update);
+        assert!(pending.eq((0..99).chain([999]).map(|number| health_change(number).1)));
     }
 
     #[test]

@@ -5,14 +5,16 @@
 //! executors it restores.
 
 mod disk;
+mod host;
 mod reader;
 mod recover;
 mod state;
 
 pub use disk::{Disk, MemoryDisk};
-pub use reader::{RecoveryError, read};
+pub use host::{Host, Liveness};
+pub use reader::{OnDamage, RecoveryError, read};
 pub use recover::{Recovered, RecoveredContainer};
 pub use state::{
     CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedResources, CheckpointedRun,
-    CheckpointedState, CheckpointedTask,
+    CheckpointedState, CheckpointedTask, Damage,
 };

@@ -7,7 +7,7 @@ use mesos_api::v1::command_info::Uri;
 use mesos_fetcher::{ArchiveLimits, FetchPlan};
 use mesos_log::offline;
 use mesos_workload::Layout;
-use mesos_workload::recovery::{self, MemoryDisk};
+use mesos_workload::recovery::{self, Host, MemoryDisk, OnDamage};
 use tempfile::TempDir;
 
 use crate::RUNTIME;
@@ -51,9 +51,9 @@ pub(crate) fn checkpoints(bytes: &[u8]) {
     ];
     let links = [agent, &run].map(|target| (target.with_file_name("latest"), target.to_owned())).into();
     let disk = MemoryDisk { files: paths.into_iter().zip(split(bytes)).collect(), links };
-    let [strict, lenient] =
-        [true, false].map(|strict| recovery::read(&disk, &Layout::new("/work"), None, strict).is_ok());
-    assert!(lenient || !strict);
+    let accepted = [OnDamage::Fail, OnDamage::SetAside, OnDamage::Skip]
+        .map(|on_damage| recovery::read(&disk, &Layout::new("/work"), Host::UNKNOWN, on_damage).is_ok());
+    assert!(accepted.is_sorted());
 }
 
 /// A log that opens can be read to its end.

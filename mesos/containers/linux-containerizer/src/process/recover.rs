@@ -12,6 +12,7 @@ use super::{Container, ContainerizerProcess, HelperState, State, Terminated, Upd
 use crate::isolation::{Isolation, Placement};
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Record, RuntimeDir, TerminationRecord};
+use crate::supervisors::Supervisors;
 use crate::watch::{self, Identity};
 use crate::{ContainerError, ContainerState, Recovered, Termination};
 
@@ -104,9 +105,10 @@ impl ContainerizerProcess {
                 (_, Some(_)) => true,
                 (Some(record), None) if id.is_root() => record.standalone,
                 (Some(record), None) => !record.debug,
-                (None, None) => false,
+                // It may be a task, and it ends with its parent at the latest.
+                (None, None) => !id.is_root(),
             };
-            let mut record = Record { placement, ..record.unwrap_or_else(|| unrecorded(claim)) };
+            let mut record = Record { placement, ..record.unwrap_or_else(|| self.unrecorded(&id, claim)) };
             if let Some(claim) = claim {
                 record.resources = claim.resources.clone().into();
             }
@@ -155,6 +157,7 @@ impl ContainerizerProcess {
             fetches: false,
             download: None,
             timeline,
+            disk: Default::default(),
             alive: None,
         };
         self.containers.insert(id.clone(), container);
@@ -162,6 +165,13 @@ impl ContainerizerProcess {
             let id = id.clone();
             cx.spawn(watch::exited(helper), move |p, cx, ()| p.exited(cx, &id));
         }
+    }
+
+    /// Returns a fallback record for a container whose record is lost.
+    fn unrecorded(&self, id: &Id, claim: Option<&Recovered>) -> Record {
+        let nested = || Some(self.nested_parent(id)?.join("containers").join(id.names().last()?));
+        let directory = claim.map(|claim| claim.directory.clone()).or_else(nested);
+        Record { directory: directory.unwrap_or_default(), ..Record::default() }
     }
 
     /// Returns the directory that contains a nested container's sandbox. The parent must have been recovered
@@ -179,18 +189,21 @@ impl ContainerizerProcess {
     }
 }
 
-/// Returns a fallback record for a container whose record is lost.
-fn unrecorded(claim: Option<&Recovered>) -> Record {
-    Record { directory: claim.map(|claim| claim.directory.clone()).unwrap_or_default(), ..Record::default() }
-}
-
 fn scan(runtime: &RuntimeDir, isolation: &Isolation) -> io::Result<Vec<CheckpointedContainer>> {
     let ids = runtime.list()?;
-    Ok(ids.into_iter().map(|id| read_container(runtime, isolation, id)).collect())
+    let mut found: Vec<_> = ids.into_iter().map(|id| read_container(runtime, isolation, id)).collect();
+    // The files that identify a helper may be damaged, so only the processes can show that it has exited.
+    let is_in_doubt = |it: &CheckpointedContainer| it.helper.is_none() && it.termination.is_none();
+    if found.iter().any(is_in_doubt) {
+        let supervisors = Supervisors::find()?;
+        for container in found.iter_mut().filter(|it| is_in_doubt(it)) {
+            container.helper = supervisors.of(&runtime.container(&container.id));
+        }
+    }
+    Ok(found)
 }
 
-/// Reads a container's checkpointed state. Unreadable files count as missing, and a container that then
-/// cannot be claimed is destroyed.
+/// Reads a container's checkpointed state. Unreadable files count as missing.
 fn read_container(runtime: &RuntimeDir, isolation: &Isolation, id: Id) -> CheckpointedContainer {
     let directory = &runtime.container(&id);
     let record = directory.read_json::<Record>(ContainerDir::CONFIG).unwrap_or_else(|error| {

@@ -15,6 +15,7 @@ fixture::tests![
     nested_containers_are_recovered_and_debug_containers_destroyed,
     reused_pid_is_not_mistaken_for_the_container,
     lost_container_terminates_immediately,
+    damaged_runtime_files_kill_no_container,
     volumes_are_recovered_after_a_restart,
 ];
 
@@ -130,6 +131,37 @@ fn reused_pid_is_not_mistaken_for_the_container() {
         let termination = f.wait(&id).await;
         assert_eq!(termination.status, None);
         assert!(termination.message.unwrap().contains("exit status of the container's command is unknown"));
+        f
+    });
+}
+
+fn damaged_runtime_files_kill_no_container() {
+    run(|mut f| async {
+        let root = ContainerId::from("damaged");
+        let child = nested(&root, "child");
+        for id in [&root, &child] {
+            f.launch(id, "exec sleep 600").await;
+        }
+        let (was, child_was) = (recovered(&f, &root).await, recovered(&f, &child).await);
+        for (name, content) in [("start_time", "1"), ("pid", ""), ("config", "{")] {
+            for id in [&root, &child] {
+                std::fs::write(f.runtime(id).join(name), content).unwrap();
+            }
+            f = f.restarted().await;
+            f.containerizer.recover(vec![was.clone()]).await.unwrap();
+            assert_eq!(recovered(&f, &root).await.pid, was.pid, "{name}");
+            assert_eq!(recovered(&f, &child).await.pid, child_was.pid, "{name}");
+        }
+        let runtime = f.runtime(&root).ancestors().nth(2).unwrap().to_owned();
+        let recoverable = |expected: &[ContainerId]| -> Vec<bool> {
+            let lost = mesos_linux_containerizer::lost_records(&runtime, expected).unwrap();
+            lost.iter().map(|lost| lost.is_recoverable).collect()
+        };
+        assert_eq!(recoverable(std::slice::from_ref(&root)), [true, true]);
+        assert_eq!(recoverable(&[]), [false, true]);
+        assert_eq!(f.containerizer.kill(&child, Signal::SIGTERM).await, Ok(true));
+        assert_eq!(f.wait(&child).await, signalled(15));
+        f.containerizer.destroy(&root).await.unwrap();
         f
     });
 }

@@ -1,3 +1,4 @@
+mod evidence;
 mod resources;
 mod updates;
 
@@ -5,13 +6,15 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use mesos_api::Message;
-use mesos_api::v1::{AgentInfo, ExecutorInfo, FrameworkInfo, Task};
+use mesos_api::v1::{AgentInfo, ExecutorInfo, FrameworkInfo, task_status::Source};
 use mesos_resources::format::{HasResources, upgrade_all};
+use mesos_updates::checkpoint::Change;
 use mesos_updates::record::{self, RecordError};
 
+use self::evidence::{KnownRun, corrupt, undecodable};
 use super::{
-    CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedRun, CheckpointedState,
-    CheckpointedTask, Disk,
+    CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedRun, CheckpointedState, Disk,
+    Host,
 };
 use crate::Link;
 use crate::paths::{LATEST, Layout, RunId};
@@ -50,31 +53,54 @@ pub enum RecoveryError {
     },
 }
 
+/// What recovery does about an unreadable checkpoint.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OnDamage {
+    /// It fails.
+    Fail,
+    /// It goes on if that kills nothing and loses no data, because the file only describes what has ended or can be
+    /// reconstructed. Otherwise it fails, as it does if a checkpoint of a running container is missing.
+    SetAside,
+    /// It counts the error, and skips the state that depends on the file.
+    Skip,
+}
+
+impl OnDamage {
+    /// Returns the policy that `--strict` selects.
+    pub fn of_strict_flag(strict: Option<bool>) -> Self {
+        match strict {
+            Some(true) => OnDamage::Fail,
+            None => OnDamage::SetAside,
+            Some(false) => OnDamage::Skip,
+        }
+    }
+}
+
 /// Reads all of an agent's checkpoints.
 ///
-/// `boot_id` is the ID of the current boot. With `strict`, the first unreadable checkpoint is an error;
-/// otherwise it is counted, and the state that depends on it is skipped. A missing file was being written
-/// when the agent died, and is not an error unless reservations or volumes would be lost. The same applies to
-/// an empty file, unless the checkpoints were [written atomically](CheckpointedState::written_atomically).
+/// A missing file was being written when the agent died, and is not an error unless reservations or volumes
+/// would be lost. The same applies to an empty file, unless the checkpoints were
+/// [written atomically](CheckpointedState::written_atomically).
 ///
 /// # Errors
 ///
-/// With `strict`, fails on any unreadable checkpoint. Otherwise, fails only if a directory cannot be listed
-/// or a symlink cannot be read.
+/// Fails on a checkpoint that `on_damage` does not tolerate, or if a directory cannot be listed or a symlink
+/// cannot be read.
 pub fn read(
     disk: &dyn Disk,
     layout: &Layout,
-    boot_id: Option<&str>,
-    strict: bool,
+    host: Host<'_>,
+    on_damage: OnDamage,
 ) -> Result<CheckpointedState, RecoveryError> {
-    let mut reader = Reader { disk, layout, strict, found: CheckpointedState::default() };
+    let found = CheckpointedState::default();
+    let mut reader = Reader { disk, layout, host, on_damage, frameworks: None, runs: Vec::new(), found };
     reader.found.resources = reader.resources()?;
-    let written = reader.text("the boot ID", &layout.boot_id())?;
-    reader.found.rebooted = match (written.as_deref().map(str::trim), boot_id) {
-        (Some(written), Some(running)) => written != running.trim(),
-        _ => false,
-    };
     let latest = reader.link("the latest agent", &layout.latest_agent())?;
+    if let Some(id) = &latest {
+        reader.frameworks = Some(layout.agent_meta(id).join("frameworks"));
+        reader.runs = reader.list_runs(id)?;
+    }
+    reader.found.rebooted = reader.has_rebooted()?;
     reader.found.agent = latest.map(|id| reader.agent(id)).transpose()?;
     Ok(reader.found)
 }
@@ -82,24 +108,19 @@ pub fn read(
 struct Reader<'a> {
     disk: &'a dyn Disk,
     layout: &'a Layout,
-    strict: bool,
+    host: Host<'a>,
+    on_damage: OnDamage,
+    /// The directory with the frameworks of the latest agent.
+    frameworks: Option<PathBuf>,
+    runs: Vec<KnownRun>,
     found: CheckpointedState,
 }
 
 impl Reader<'_> {
-    /// Fails with a read error in strict mode. Otherwise counts the error and returns `None`.
-    fn tolerate<T>(
-        &mut self,
-        what: &'static str,
-        path: &Path,
-        source: io::Error,
-    ) -> Result<Option<T>, RecoveryError> {
-        if self.strict {
-            return Err(RecoveryError::Read { what, path: path.to_owned(), source });
-        }
-        self.found.errors += 1;
-        self.found.warnings.push(format!("failed to read {what} from '{}': {source}", path.display()));
-        Ok(None)
+    /// Rewrites a lost checkpoint whose content is known.
+    fn reconstruct(&mut self, what: &'static str, path: PathBuf, content: &str) {
+        self.found.warnings.push(format!("reconstructing the lost {what} in '{}'", path.display()));
+        self.found.repairs.push((path, Change::Replace(content.into())));
     }
 
     fn bytes(&mut self, what: &'static str, path: &Path) -> Result<Option<Vec<u8>>, RecoveryError> {
@@ -136,7 +157,7 @@ impl Reader<'_> {
             Ok(Some(message)) => Ok(Some(message)),
             // These files are replaced atomically, so a partial one is corrupt.
             Ok(None) => self.tolerate(what, path, corrupt("the file is truncated")),
-            Err(error) => self.tolerate(what, path, invalid_data(decode_error_message(&error))),
+            Err(error) => self.tolerate(what, path, undecodable(&error)),
         }
     }
 
@@ -167,7 +188,9 @@ impl Reader<'_> {
         self.found.written_atomically = agent.ip.is_some() && !self.found.rebooted;
         let path = self.layout.agent_info(&agent.id);
         agent.info = self.upgraded::<AgentInfo>("agent info", &path)?;
-        if agent.info.is_some() {
+        if agent.info.is_none() {
+            self.require_if_running("agent info", &path)?;
+        } else {
             let directory = self.layout.agent_meta(&agent.id).join("frameworks");
             for id in self.list("frameworks", &directory)? {
                 agent.frameworks.push(self.framework(&agent.id, id)?);
@@ -183,11 +206,19 @@ impl Reader<'_> {
         let path = self.layout.framework_info(agent, &framework.id);
         framework.info = self.message::<FrameworkInfo>("framework info", &path)?;
         if framework.info.is_none() {
+            self.require_if_running("framework info", &path)?;
             return Ok(framework);
         }
-        let Some(pid) = self.text("framework pid", &self.layout.framework_pid(agent, &framework.id))? else {
-            return Ok(framework);
+        let path = self.layout.framework_pid(agent, &framework.id);
+        let pid = match self.text("framework pid", &path) {
+            // Without the PID, messages reach the scheduler through the master.
+            Ok(None) | Err(_) if self.running_process(&path).is_some() => {
+                self.reconstruct("framework pid", path, NO_PID);
+                Some(NO_PID.to_owned())
+            }
+            pid => pid?,
         };
+        let Some(pid) = pid else { return Ok(framework) };
         framework.pid = Some(pid).filter(|pid| pid != NO_PID && !pid.starts_with('@'));
         let directory = self.layout.framework_meta(agent, &framework.id).join("executors");
         for id in self.list("executors", &directory)? {
@@ -213,11 +244,17 @@ impl Reader<'_> {
             let found = self.run(run)?;
             executor.runs.push(found);
         }
+        if !executor.runs.iter().any(|run| executor.latest.as_ref() == Some(&run.id)) {
+            self.require_if_running("the latest run", &directory.join(LATEST))?;
+        }
         if executor.latest.is_none() {
             return Ok(executor);
         }
         let path = self.layout.executor_info(agent, framework, &executor.id);
         executor.info = self.upgraded::<ExecutorInfo>("executor info", &path)?;
+        if executor.info.is_none() {
+            self.require_if_running("executor info", &path)?;
+        }
         let path = self.layout.executor_generated(agent, framework, &executor.id);
         executor.for_command_task = match self.text("the executor type", &path)? {
             Some(text) => text.trim() == "1",
@@ -236,31 +273,42 @@ impl Reader<'_> {
             return Ok(found);
         }
         let path = self.layout.forked_pid(run);
-        found.never_forked = matches!(self.disk.read(&path), Ok(None));
-        let Some(pid) = self.text("executor forked pid", &path)? else { return Ok(found) };
-        let Ok(pid) = pid.trim().parse() else {
-            let error = corrupt(&format!("'{pid}' is not a valid process ID"));
-            self.tolerate::<()>("executor forked pid", &path, error)?;
-            return Ok(found);
+        found.forked_pid = match self.forked_pid(&path) {
+            Ok(None) | Err(_) if let Some(pid) = self.running_process(&path) => {
+                self.reconstruct("executor forked pid", path.clone(), &pid.to_string());
+                Some(pid)
+            }
+            pid => pid?,
         };
-        found.forked_pid = Some(pid);
+        if found.forked_pid.is_none() {
+            found.never_forked = matches!(self.disk.read(&path), Ok(None));
+            return Ok(found);
+        }
         if let Some(pid) = self.text("executor libprocess pid", &self.layout.libprocess_pid(run))? {
             found.link = Link::Pid(pid);
-        } else if self.exists(&self.layout.http_marker(run)) {
+        } else if self.exists(&self.layout.http_marker(run)) || has_executor_update(&found) {
             found.link = Link::AwaitingHttp;
         }
         Ok(found)
     }
 
-    fn task(&mut self, run: RunId<'_>, id: String) -> Result<CheckpointedTask, RecoveryError> {
-        let mut task = CheckpointedTask { id, ..CheckpointedTask::default() };
-        task.info = self.upgraded::<Task>("task info", &self.layout.task_info(run, &task.id))?;
-        if task.info.is_none() {
-            return Ok(task);
+    fn forked_pid(&mut self, path: &Path) -> Result<Option<u32>, RecoveryError> {
+        let Some(text) = self.text("executor forked pid", path)? else { return Ok(None) };
+        match text.trim().parse() {
+            Ok(pid) => Ok(Some(pid)),
+            Err(_) => self.tolerate(
+                "executor forked pid",
+                path,
+                corrupt(&format!("'{text}' is not a valid process ID")),
+            ),
         }
-        task.records = updates::of_latest_task(self.updates(self.layout.task_updates(run, &task.id))?);
-        Ok(task)
     }
+}
+
+/// Returns whether the executor of a run has sent an update, which shows that it had subscribed.
+fn has_executor_update(run: &CheckpointedRun) -> bool {
+    let mut updates = run.tasks.iter().flat_map(|task| &task.records).filter_map(|it| it.update.as_ref());
+    updates.any(|update| update.status.source == Some(Source::Executor as i32))
 }
 
 /// Returns the records that precede the first corrupt or partial one, their total length in bytes, and the
@@ -284,22 +332,6 @@ fn readable<M: Message>(mut bytes: &[u8]) -> (Vec<M>, usize, Option<RecordError>
 
 fn invalid_data(message: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, message)
-}
-
-/// Returns the error for corruption that a crash cannot explain, including the possible fixes.
-fn corrupt(finding: &str) -> io::Error {
-    invalid_data(format!(
-        "{finding}. Restore the file, or use --no-strict to skip it, which may terminate the affected tasks"
-    ))
-}
-
-/// Formats the message for a decoding error. Checkpoints do not record the version that wrote them, so a
-/// value from a newer version is indistinguishable from corruption.
-fn decode_error_message(error: &RecordError) -> String {
-    format!(
-        "{error}; the file is corrupt or was written by a newer version: start that version, or use \
-         --no-strict to skip the file"
-    )
 }
 
 /// Guesses whether the agent generated an executor. Agents before 1.5.1 did not checkpoint this.

@@ -15,8 +15,9 @@ use crate::events::{Count, Effect, Garbage, Termination};
 use crate::model::{Executor, ExecutorState, Framework, Link};
 use crate::paths::RunId;
 use crate::resources::normalize;
+use crate::sync::{SYNC_RETRY_WAIT, Sync};
 use crate::workload::key_of;
-use crate::{Phase, Workload};
+use crate::{Input, Phase, Workload};
 
 /// A container that is expected to still be running.
 #[derive(Debug, Clone, PartialEq)]
@@ -108,6 +109,12 @@ impl Workload {
     /// Records that the target of an interrupted resource change is now committed.
     pub fn resources_recovered(&mut self, resources: Resources) {
         self.checkpointed = resources;
+    }
+
+    /// Records that the target of an interrupted resource change could not be committed, and schedules a retry.
+    pub fn resources_not_recovered(&mut self, target: Resources, out: &mut Vec<Effect>) {
+        self.syncing = Some(Sync { target, failed: true, operations: Vec::new(), writes_operations: false });
+        out.push(Effect::After(SYNC_RETRY_WAIT, Box::new(Input::RetrySync)));
     }
 
     /// Asks the recovered executors to reregister, or shuts them down in cleanup mode. Call it after the
@@ -285,7 +292,10 @@ fn recover_task(
     out: &mut Vec<Effect>,
 ) {
     let Some(mut task) = found.info.clone() else {
-        out.push(Effect::Log(format!("task '{}' cannot be recovered: it was not checkpointed", found.id)));
+        out.push(Effect::Log(format!(
+            "task '{}' cannot be recovered: its checkpoint is missing or damaged",
+            found.id
+        )));
         return;
     };
     if let Err(error) = normalize(&mut task.resources, framework) {

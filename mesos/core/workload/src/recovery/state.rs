@@ -1,7 +1,10 @@
+use std::path::PathBuf;
+
 use mesos_api::ext::v1::EndedOperations;
 use mesos_api::internal::StatusUpdateRecord;
 use mesos_api::v1::{AgentInfo, ExecutorInfo, FrameworkInfo, Task};
 use mesos_resources::Resources;
+use mesos_updates::checkpoint::Change;
 
 use crate::Link;
 
@@ -17,12 +20,25 @@ pub struct CheckpointedState {
     pub resources: CheckpointedResources,
     /// The previous agent.
     pub agent: Option<CheckpointedAgent>,
-    /// The number of read errors that were tolerated in non-strict mode.
+    /// The number of read errors that were tolerated.
     pub errors: u64,
     /// Warnings to log.
     pub warnings: Vec<String>,
-    /// Files that end in a partial or corrupt record, each with the length to truncate it to.
-    pub truncate: Vec<(std::path::PathBuf, u64)>,
+    /// Files to rewrite: those that are too long, end in a partial record, or could be reconstructed.
+    pub repairs: Vec<(PathBuf, Change)>,
+    /// The unreadable checkpoints of what has ended. Recovery leaves these files as they are.
+    pub set_aside: Vec<Damage>,
+}
+
+/// An unreadable checkpoint.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Damage {
+    /// A description of the expected content.
+    pub what: &'static str,
+    /// The path of the file.
+    pub path: PathBuf,
+    /// What is wrong with it.
+    pub finding: String,
 }
 
 /// The checkpointed reservations and volumes.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use mesos_resources::Resources;
 
 use super::reservations::volume;
-use crate::recovery::{CheckpointedState, MemoryDisk, RecoveryError, read};
+use crate::recovery::{CheckpointedState, Host, MemoryDisk, OnDamage, RecoveryError, read};
 use crate::{File, Layout, records};
 
 const INFO: &str = "/w/meta/resources/resources.info";
@@ -36,7 +36,7 @@ fn bytes<'a>(disk: &'a mut MemoryDisk, path: &str) -> &'a mut Vec<u8> {
 }
 
 fn find(disk: &MemoryDisk, strict: bool) -> Result<CheckpointedState, RecoveryError> {
-    read(disk, &Layout::new("/w"), None, strict)
+    read(disk, &Layout::new("/w"), Host::UNKNOWN, OnDamage::of_strict_flag(Some(strict)))
 }
 
 /// Asserts that strict recovery fails on this file, and returns the result of non-strict recovery.

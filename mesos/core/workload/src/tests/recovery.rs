@@ -2,18 +2,20 @@
 
 mod corruption;
 mod detected_resources;
+mod evidence;
 mod late_executors;
 
 use std::path::PathBuf;
 
 use mesos_api::v1::{AgentInfo, OperationState, TaskState::*, task_status::Reason};
 use mesos_resources::Resources;
+use mesos_updates::checkpoint::Change;
 use mesos_updates::record;
 
 use super::operations;
 use super::world::{World, aware, executor_id, framework, framework_id, fresh, registered, task};
 use crate::compatible::Policy;
-use crate::recovery::{CheckpointedState, MemoryDisk, Recovered, RecoveryError, read};
+use crate::recovery::{CheckpointedState, Host, MemoryDisk, OnDamage, Recovered, RecoveryError, read};
 use crate::{
     Effect, ExecutorState, Input, LateExecutors, Layout, Link, Phase, RegistrationMessage, Termination,
     records,
@@ -114,7 +116,8 @@ impl Fixture {
     }
 
     fn read(&self, strict: bool) -> Result<CheckpointedState, RecoveryError> {
-        read(&self.disk, &Layout::new("/w"), Some("boot"), strict)
+        let host = Host { boot_id: Some("boot"), ..Host::UNKNOWN };
+        read(&self.disk, &Layout::new("/w"), host, OnDamage::of_strict_flag(Some(strict)))
     }
 
     /// Starts a new agent that recovers from this disk.
@@ -407,7 +410,8 @@ fn partial_update_record_is_truncated() {
     let whole = fixture.disk.files[&path].len();
     fixture.disk.files.get_mut(&path).unwrap().extend([9, 0, 0, 0, 1, 2]);
     let found = fixture.read(true).unwrap();
-    assert_eq!(found.truncate, [(path, whole as u64)]);
+    let intact = Change::Replace(fixture.disk.files[&path][..whole].to_vec());
+    assert_eq!(found.repairs, [(path, intact)]);
     assert_eq!(found.agent.unwrap().frameworks[0].executors[0].runs[0].tasks[0].records.len(), 1);
 }
 
@@ -424,7 +428,8 @@ fn updates_before_a_corrupt_record_are_kept_and_the_file_is_truncated() {
         let error = fixture.read_error();
         assert!(error.contains(&format!("the record at byte {whole} ")), "{error}");
         let found = fixture.read(false).unwrap();
-        assert_eq!((found.errors, found.truncate), (1, vec![(path, whole as u64)]));
+        let intact = Change::Replace(fixture.disk.files[&path][..whole].to_vec());
+        assert_eq!((found.errors, found.repairs), (1, vec![(path, intact)]));
         assert_eq!(found.agent.unwrap().frameworks[0].executors[0].runs[0].tasks[0].records.len(), 2);
     }
 }
@@ -471,9 +476,13 @@ fn interrupted_reservation_change_is_completed() {
     };
     let target = Resources::parse("cpus:1", "*").unwrap().push_reservation(&made);
     fixture.disk.files.insert("/w/meta/resources/resources.target".into(), records::resources(&target));
-    let (world, recovered) = fixture.restart(|_| {}).unwrap();
-    assert_eq!(recovered.sync, Some(target));
+    let (mut world, recovered) = fixture.restart(|_| {}).unwrap();
+    assert_eq!(recovered.sync, Some(target.clone()));
     assert_eq!(world.workload.total().reserved_to("web").cpus(), Some(1.0));
+    // If the disk refuses the change, it is repeated later.
+    world.workload.resources_not_recovered(target.clone(), &mut world.effects);
+    world.apply(Input::RetrySync);
+    assert!(matches!(&world.effects[..], [Effect::SyncResources { resources, .. }] if *resources == target));
     let volume: Resources = reserved("1");
     fixture.disk.files.insert("/w/meta/resources/resources.target".into(), records::resources(&volume));
     // A static reservation cannot be created at run time.

@@ -10,7 +10,7 @@ use mesos_api::v1::Resource;
 use mesos_resources::Resources;
 use mesos_updates::record;
 
-use super::{Reader, RecoveryError, decode_error_message, invalid_data, readable};
+use super::{Reader, RecoveryError, invalid_data, readable, undecodable};
 use crate::recovery::CheckpointedResources;
 use crate::{records, volume_changes};
 
@@ -98,7 +98,7 @@ fn decode(bytes: &[u8]) -> (Resources, Option<String>) {
     let cut =
         (complete < bytes.len()).then(|| format!("the file is truncated in the record at byte {complete}"));
     match Resources::from_protos(list) {
-        Ok(resources) => (resources, corruption.as_ref().map(decode_error_message).or(cut)),
+        Ok(resources) => (resources, corruption.map(|error| undecodable(&error).to_string()).or(cut)),
         Err(error) => (Resources::new(), Some(error.to_string())),
     }
 }
