@@ -156,15 +156,17 @@ fn select(children: &Children) -> io::Result<()> {
 /// Fails if the caller is not root.
 pub fn create_persistent_network(path: &Path) -> Result<(), KernelError> {
     File::create(path).map_err(KernelError::at("create", path))?;
-    let path = path.to_owned();
+    let failed = KernelError::at("start a thread for the network namespace at", path);
+    let owned = path.to_owned();
     // Use a dedicated thread, so that no other thread changes its namespace.
-    let made = std::thread::spawn(move || {
+    let made = std::thread::Builder::new().spawn(move || {
+        let path = owned;
         Namespace::Network.create()?;
         crate::process::bring_loopback_up()
             .map_err(KernelError::at("bring up the loopback device of", &path))?;
         crate::mounts::bind(Path::new("/proc/thread-self/ns/net"), &path)
     });
-    made.join().unwrap_or_else(|_| {
+    made.map_err(failed)?.join().unwrap_or_else(|_| {
         let cause = io::Error::other("the helper thread panicked");
         Err(KernelError::at("create a network namespace at", Path::new("/proc"))(cause))
     })

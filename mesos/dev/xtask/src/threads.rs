@@ -10,7 +10,7 @@ use crate::workspace::root;
 const PANICKING: [(&str, &str); 6] = [
     ("task::spawn_blocking", "libprocess::run_blocking"),
     ("tokio::fs", "std::fs in libprocess::run_blocking"),
-    ("lookup_host", "libprocess::resolve"),
+    ("net::lookup_host", "libprocess::resolve"),
     ("block_in_place", "libprocess::run_blocking"),
     ("thread::spawn", "thread::Builder::spawn"),
     ("scope.spawn(", "thread::Builder::spawn_scoped"),

@@ -1,6 +1,7 @@
 //! Operations on a ZooKeeper session.
 
 use std::future::{Future, poll_fn};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -59,6 +60,18 @@ fn repeated(servers: &str, timeout: Duration) -> String {
     vec![servers; entries.div_ceil(servers.split(',').count())].join(",")
 }
 
+/// Checks that the client's reactor can start. It does so in the first connection of the process, and panics if it
+/// gets no thread or too few file descriptors.
+fn check_reactor() -> std::io::Result<()> {
+    static IS_STARTED: AtomicBool = AtomicBool::new(false);
+    if !IS_STARTED.load(Ordering::Relaxed) {
+        let _descriptors = [std::io::pipe()?, std::io::pipe()?, std::io::pipe()?];
+        let _ = std::thread::Builder::new().spawn(|| ())?.join();
+        IS_STARTED.store(true, Ordering::Relaxed);
+    }
+    Ok(())
+}
+
 /// Opens a session. A session with members detects and repairs a broken connection sooner, which puts more
 /// load on the servers.
 pub(super) async fn connect(
@@ -66,6 +79,8 @@ pub(super) async fn connect(
     timeout: Duration,
     has_members: bool,
 ) -> Result<Client, SessionError> {
+    check_reactor()
+        .map_err(|error| SessionError::Transient(format!("failed to start the ZooKeeper client: {error}")))?;
     // The oldest supported protocol version is sufficient, and newer servers accept it too.
     let connector = Client::connector().with_server_version(3, 4, 0).with_session_timeout(timeout);
     let connector = match url.credentials() {
