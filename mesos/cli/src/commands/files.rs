@@ -11,7 +11,7 @@ use crate::os::Interrupts;
 use crate::output::{Screen, line, note, plain, print, table};
 use crate::sandbox::{Sandbox, is_directory};
 
-/// Size of the blocks read when searching backward for the last lines of a file.
+/// Size of the blocks in which a file is searched backward for its last lines, and in which those are read.
 const BLOCK_BYTES: u64 = 1 << 20;
 
 pub(super) async fn ls(args: Ls) -> anyhow::Result<()> {
@@ -68,15 +68,9 @@ pub(super) async fn print_tail(
     follows: bool,
 ) -> anyhow::Result<()> {
     if !follows {
-        let sandbox = sandbox.await?;
-        let (mut offset, end) = last_lines_of(&sandbox, path, lines).await?;
+        let mut blocks = Blocks::of_last_lines(sandbox.await?, path, lines).await?;
         let mut screen = Screen::default();
-        while offset < end {
-            let (data, _) = sandbox.read_ahead(path, offset, BLOCK_BYTES.min(end - offset)).await?;
-            if data.is_empty() {
-                break;
-            }
-            offset += data.len() as u64;
+        while let Some(data) = blocks.next().await? {
             screen.write(data).await?;
         }
         return Ok(());
@@ -110,10 +104,67 @@ async fn follow(
     Ok(())
 }
 
+/// Reads the last lines of a file block by block, however long they are.
+pub(super) struct Blocks {
+    sandbox: Sandbox,
+    path: String,
+    offset: u64,
+    end: u64,
+    /// The first block, which is read at once, so that many files can be opened concurrently.
+    first: Option<Vec<u8>>,
+}
+
+impl Blocks {
+    pub(super) async fn of_last_lines(sandbox: Sandbox, path: &str, lines: usize) -> anyhow::Result<Self> {
+        let (offset, end) = last_lines_of(&sandbox, path, lines).await?;
+        let mut blocks = Self { sandbox, path: path.to_owned(), offset, end, first: None };
+        blocks.first = blocks.next().await?;
+        Ok(blocks)
+    }
+
+    pub(super) async fn next(&mut self) -> anyhow::Result<Option<Vec<u8>>> {
+        if self.first.is_some() || self.offset >= self.end {
+            return Ok(self.first.take());
+        }
+        let bytes = BLOCK_BYTES.min(self.end - self.offset);
+        let (data, _) = self.sandbox.read_ahead(&self.path, self.offset, bytes).await?;
+        self.offset += data.len() as u64;
+        Ok((!data.is_empty()).then_some(data))
+    }
+}
+
+/// Returns the last lines of a file, of which it reads at most `bytes_max` bytes. A cut is marked.
+pub(super) async fn excerpt_of(
+    sandbox: &Sandbox,
+    path: &str,
+    lines: usize,
+    bytes_max: u64,
+) -> anyhow::Result<String> {
+    let start = size_of(sandbox, path).await?.saturating_sub(bytes_max);
+    let (text, _) = sandbox.read_ahead(path, start, bytes_max).await?;
+    Ok(excerpt(&text, start, lines))
+}
+
+/// `skipped` bytes precede the text in its file.
+fn excerpt(text: &[u8], skipped: u64, lines: usize) -> String {
+    if lines == 0 {
+        return String::new();
+    }
+    match last_breaks(text.trim_suffix(b"\n"), lines) {
+        Ok(at) => String::from_utf8_lossy(&text[at..]).into_owned(),
+        Err(_) if skipped == 0 => String::from_utf8_lossy(text).into_owned(),
+        Err(_) => format!("[{skipped} bytes skipped]\n{}", String::from_utf8_lossy(text)),
+    }
+}
+
+async fn size_of(sandbox: &Sandbox, path: &str) -> anyhow::Result<u64> {
+    let (_, size) = sandbox.read(path, u64::MAX >> 1).await.map_err(|error| named(error, path))?;
+    Ok(size)
+}
+
 /// Returns the offset of the last `lines` lines of a file, and its current size.
 pub(super) async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -> anyhow::Result<(u64, u64)> {
-    let sized = sandbox.read(path, u64::MAX >> 1).await;
-    let (_, end) = sized.map_err(|error| named(error, path))?;
+    let end = size_of(sandbox, path).await?;
     // A file cannot have more lines than bytes, so there is no need to scan it.
     if lines as u64 >= end {
         return Ok((0, end));
@@ -160,6 +211,14 @@ fn named(error: anyhow::Error, path: &str) -> anyhow::Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn excerpt_is_marked_only_if_a_wanted_line_is_cut() {
+        assert_eq!(excerpt(b"a\nb\n", 7, 1), "b\n");
+        assert_eq!(excerpt(b"a\nb\n", 7, 2), "[7 bytes skipped]\na\nb\n");
+        assert_eq!(excerpt(b"a\nb\n", 0, 5), "a\nb\n");
+        assert_eq!(excerpt(b"a\nb\n", 7, 0), "");
+    }
 
     #[test]
     fn line_breaks_are_counted_from_the_end() {

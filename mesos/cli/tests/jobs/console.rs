@@ -81,6 +81,21 @@ fn logs_of_all_instances_are_followed_through_an_update() {
 }
 
 #[test]
+fn long_line_is_whole_in_logs_and_marked_as_cut_in_an_explanation() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "wide", &["kind = 'batch'", "command = 'printf %01200000d 0; exit 1'"]);
+    shell.exits("job apply wide.toml", 1);
+    let line = "0".repeat(1_200_000);
+    let labeled = format!("wide.0.1.run-1 stdout | {line}\n");
+    until("the whole line", || shell.output("job logs wide --all").starts_with(&labeled).then_some(()));
+    let document: serde_json::Value = serde_json::from_str(&shell.output("job logs wide --json")).unwrap();
+    assert!(document == json!({ "task_id": "wide.0.1.run-1", "stdout": line }));
+    let explanation = shell.output("explain job wide");
+    assert!(explanation.contains("[1134464 bytes skipped]") && explanation.len() < 70_000);
+}
+
+#[test]
 fn completion_offers_the_names_of_jobs() {
     let cluster = Cluster::local(1);
     let shell = Shell::of(&cluster);

@@ -10,7 +10,7 @@ use crate::api::{Api, NotFound};
 use crate::args::Master;
 use crate::args::job::Explain;
 use crate::commands::agent_name::agents;
-use crate::commands::files::last_lines_of;
+use crate::commands::files::excerpt_of;
 use crate::output::{line, multiline, note, plain, print, table};
 use crate::sandbox::Sandbox;
 
@@ -83,10 +83,7 @@ async fn read_tails(
         if sandbox.read(file, u64::MAX >> 1).await.is_err_and(|error| error.is::<NotFound>()) {
             continue;
         }
-        let (start, end) = last_lines_of(&sandbox, file, lines).await?;
-        let start = start.max(end.saturating_sub(OUTPUT_BYTES_MAX));
-        let (text, _) = sandbox.read_ahead(file, start, end - start).await?;
-        tails.push((file, String::from_utf8_lossy(&text).into_owned()));
+        tails.push((file, excerpt_of(&sandbox, file, lines, OUTPUT_BYTES_MAX).await?));
     }
     Ok(tails)
 }

@@ -1,5 +1,6 @@
 //! The job files that a command names, and `mesos job validate`.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
@@ -38,17 +39,21 @@ pub(super) fn is_job_file(path: &Path) -> bool {
 pub(super) fn read_all(paths: &Paths) -> Result<Vec<JobFile>> {
     let paths = expand(paths)?;
     let mut files: Vec<JobFile> = Vec::new();
+    let mut origins = HashMap::<String, &Path>::new();
     let mut errors = Vec::new();
     for path in &paths {
         match file::read(path) {
-            Ok(file) => match files.iter().find(|other| other.spec.name == file.spec.name) {
+            Ok(file) => match origins.get(&file.spec.name) {
                 Some(other) => errors.push(anyhow::anyhow!(
                     "{} and {} both define job {}",
-                    other.origin.path.display(),
+                    other.display(),
                     path.display(),
                     file.spec.name
                 )),
-                None => files.push(file),
+                None => {
+                    origins.insert(file.spec.name.clone(), path);
+                    files.push(file);
+                }
             },
             Err(error) => errors.push(error),
         }

@@ -2,19 +2,19 @@
 
 mod all;
 mod follow;
+mod json;
 
 use anyhow::{Context, Result, bail, ensure};
 use mesos_job_api::view::{InstanceStatus, Status};
 use mesos_job_api::{Run, RunState};
-use serde_json::json;
 
 use super::client::Client;
 use crate::api::{Api, NotFound};
 use crate::args::job::Logs;
 use crate::args::{Master, SandboxArgs};
-use crate::commands::files::{last_lines_of, print_tail};
+use crate::commands::files::{Blocks, print_tail};
 use crate::os::Interrupts;
-use crate::output::{line, note, plain};
+use crate::output::{note, plain};
 use crate::sandbox::Sandbox;
 pub(super) use follow::{Following, follow};
 
@@ -162,9 +162,7 @@ pub(super) async fn logs(args: Logs) -> Result<()> {
         }
         return print_tail(async { Ok(sandbox) }, file, args.lines, args.follow).await;
     }
-    let (start, end) = last_lines_of(&sandbox, file, args.lines).await?;
-    let (text, _) = sandbox.read_ahead(file, start, end - start).await?;
-    line(&json!({ "task_id": task.id, file: String::from_utf8_lossy(&text) }).to_string())
+    json::print(&task.id, file, Blocks::of_last_lines(sandbox, file, args.lines).await?).await
 }
 
 /// Returns the rows of some instances, oldest first.

@@ -16,6 +16,8 @@ use crate::args::job::{File, Named, Server, Waited};
 use crate::commands::agent_name;
 use crate::output::{line, note, plain};
 
+/// The polls of a rollout begin at the shorter interval, because most changes of small jobs end within it.
+const POLL_INTERVAL_MIN: Duration = Duration::from_millis(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 const PULL_QUERY_INTERVAL: Duration = Duration::from_secs(2);
@@ -32,8 +34,9 @@ struct Submission<'a> {
 
 pub(super) async fn apply(args: &Waited<File>) -> Result<()> {
     let mut files = super::files::read_all(&args.what.paths)?.into_iter();
+    let client = Client::new(&args.what.server).await?;
     while let Some(file) = files.next() {
-        if let Err(error) = apply_one(args, file).await {
+        if let Err(error) = apply_one(&client, args, file).await {
             let skipped: Vec<_> = files.map(|file| file.spec.name).collect();
             if !skipped.is_empty() {
                 note(&format!("not applied: {}", skipped.join(", ")));
@@ -44,11 +47,10 @@ pub(super) async fn apply(args: &Waited<File>) -> Result<()> {
     Ok(())
 }
 
-async fn apply_one(Waited { what, detach }: &Waited<File>, file: JobFile) -> Result<()> {
+async fn apply_one(client: &Client, Waited { what, detach }: &Waited<File>, file: JobFile) -> Result<()> {
     for warning in file.spec.warnings() {
         note(&plain(&format!("warning: {warning}")));
     }
-    let client = Client::new(&what.server).await?;
     let rollout = client.apply(&file, what.change_volumes.into()).await?;
     let submission = Submission {
         server: &what.server,
@@ -57,7 +59,7 @@ async fn apply_one(Waited { what, detach }: &Waited<File>, file: JobFile) -> Res
         removes: false,
         scales: false,
     };
-    submission.follow(&client, rollout).await
+    submission.follow(client, rollout).await
 }
 
 pub(super) async fn pin(job: &Waited<Named>, instance: u32, agent: &str) -> Result<()> {
@@ -219,8 +221,9 @@ impl Submission<'_> {
                 }
                 Err(_) => {}
             }
+            let interval = (waiting_since.elapsed() / 4).clamp(POLL_INTERVAL_MIN, POLL_INTERVAL);
             // The status of a large job is costly.
-            tokio::time::sleep((began.elapsed() * 4).clamp(POLL_INTERVAL, POLL_INTERVAL * 8)).await;
+            tokio::time::sleep((began.elapsed() * 4).clamp(interval, POLL_INTERVAL * 8)).await;
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, Result, ensure};
-use mesos_job_api::view::InstanceState;
+use mesos_job_api::view::{InstanceState, Status};
 use mesos_job_api::{Change, Parameters, RunState};
 use serde_json::json;
 
@@ -35,18 +35,25 @@ pub(super) async fn run(job: &Waited<Named>, given: Vec<(String, String)>) -> Re
     note(&requested);
     let mut interrupts = Interrupts::listen()?;
     let time = tokio::select! {
-        followed = print_output(&client, job, number) => followed?,
+        followed = print_output(&client, job, number, response.id) => followed?,
         () = interrupts.next() => {
             note(&format!("the run continues; see 'mesos job logs {} --run {number} --follow'", job.name));
             return Ok(ExitCode::from(INTERRUPTED));
         }
     };
-    report(&client, job, number, time).await
+    report(&client, job, number, response.id, time).await
+}
+
+/// Returns the status of the job that had this rollout. A later job of its name numbers its runs anew.
+async fn status_of(client: &Client, name: &str, rollout: u64) -> Result<Status> {
+    let status = client.status(name).await?;
+    ensure!(status.purged_rollouts < rollout, "job {name} was purged, so the result of the run is unknown");
+    Ok(status)
 }
 
 /// Returns the time of the run when it has ended.
-async fn print_output(client: &Client, job: &Named, number: u64) -> Result<i64> {
-    let status = client.status(&job.name).await?;
+async fn print_output(client: &Client, job: &Named, number: u64, rollout: u64) -> Result<i64> {
+    let status = status_of(client, &job.name, rollout).await?;
     let time = listed_run(&status, number)?.time;
     let streams: &[Stream] = if job.server.json { &[] } else { &[Stream::Stdout, Stream::Stderr] };
     if status.spec.count > FOLLOWED_MAX && !streams.is_empty() {
@@ -59,9 +66,9 @@ async fn print_output(client: &Client, job: &Named, number: u64) -> Result<i64> 
     Ok(time)
 }
 
-async fn report(client: &Client, job: &Named, number: u64, time: i64) -> Result<ExitCode> {
+async fn report(client: &Client, job: &Named, number: u64, rollout: u64, time: i64) -> Result<ExitCode> {
     let name = &job.name;
-    let status = client.status(name).await?;
+    let status = status_of(client, name, rollout).await?;
     let run = listed_run(&status, number)?;
     ensure!(
         run.time == time,

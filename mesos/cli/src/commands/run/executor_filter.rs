@@ -94,10 +94,10 @@ fn fit(begin: &str, text: &[u8]) -> Fit {
         let begins = text.len() >= BEGIN_BYTES_MIN && begin.starts_with(text);
         return if begins { Fit::Begins } else { Fit::No };
     };
-    match rest.iter().position(|byte| *byte == b'\n') {
-        Some(length) if length <= REST_BYTES_MAX => Fit::Whole(begin.len() + length + 1),
+    match rest.iter().take(REST_BYTES_MAX + 1).position(|byte| *byte == b'\n') {
+        Some(length) => Fit::Whole(begin.len() + length + 1),
         None if rest.len() <= REST_BYTES_MAX => Fit::Begins,
-        _ => Fit::No,
+        None => Fit::No,
     }
 }
 

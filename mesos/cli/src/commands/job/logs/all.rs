@@ -5,29 +5,36 @@ use std::collections::BTreeMap;
 use anyhow::{Result, ensure};
 use futures::StreamExt;
 use mesos_job_api::view::{InstanceStatus, Status};
-use serde_json::json;
 
-use super::{Stream, TaskRef};
+use super::{Stream, TaskRef, json};
 use crate::api::NotFound;
 use crate::args::job::Logs;
-use crate::commands::files::last_lines_of;
-use crate::output::{Screen, line, note, plain};
+use crate::commands::files::Blocks;
+use crate::output::{Closed, Screen, note, plain};
 
 pub(super) const STREAMS: &[Stream] = &[Stream::Stdout, Stream::Stderr];
 const INSTANCES_MAX: usize = 200;
 const CONCURRENCY: usize = 8;
-/// A longer line is printed in parts.
+/// While several streams are followed, a longer line is printed in parts.
 const LINE_BYTES_MAX: usize = 64 << 10;
 
-/// Puts a prefix in front of each line of a stream.
+fn label(task: &str, file: &str, separator: char) -> String {
+    plain(&format!("{task} {file} {separator} "))
+}
+
+/// Puts a prefix in front of each line of a stream that shares the screen with others.
 pub(super) struct Labeler {
     prefix: String,
+    /// The prefix of the later parts of a long line.
+    continuation: String,
+    is_in_long_line: bool,
     unfinished: Vec<u8>,
 }
 
 impl Labeler {
     pub(super) fn new(task: &str, file: &str) -> Self {
-        Self { prefix: plain(&format!("{task} {file}")) + " | ", unfinished: Vec::new() }
+        let (prefix, continuation) = (label(task, file, '|'), label(task, file, '+'));
+        Self { prefix, continuation, is_in_long_line: false, unfinished: Vec::new() }
     }
 
     /// Returns the lines that `data` completes.
@@ -48,7 +55,9 @@ impl Labeler {
         if text.is_empty() {
             return text;
         }
-        [self.prefix.as_bytes(), text.trim_suffix(b"\n"), b"\n"].concat()
+        let is_continued = std::mem::replace(&mut self.is_in_long_line, !text.ends_with(b"\n"));
+        let prefix = if is_continued { &self.continuation } else { &self.prefix };
+        [prefix.as_bytes(), text.trim_suffix(b"\n"), b"\n"].concat()
     }
 }
 
@@ -86,19 +95,23 @@ pub(super) async fn print(args: &Logs, tasks: &[TaskRef]) -> Result<()> {
         .buffered(CONCURRENCY);
     let mut screen = Screen::default();
     let mut failures = 0;
-    while let Some((task, outcome)) = reads.next().await {
-        let Ok(tails) = outcome.inspect_err(|error| {
-            failures += 1;
-            note(&plain(&format!("warning: cannot read the output of task {}: {error:#}", task.id)));
-        }) else {
-            continue;
+    while let Some((task, tails)) = reads.next().await {
+        let printed = async {
+            for (file, blocks) in tails? {
+                if args.job.server.json {
+                    json::print(&task.id, file, blocks).await?;
+                } else {
+                    print_labeled(&mut screen, &label(&task.id, file, '|'), blocks).await?;
+                }
+            }
+            anyhow::Ok(())
         };
-        for (file, text) in tails {
-            if args.job.server.json {
-                line(&json!({ "task_id": task.id, file: String::from_utf8_lossy(&text) }).to_string())?;
-            } else {
-                let mut labeler = Labeler::new(&task.id, file);
-                screen.write([labeler.push(&text), labeler.flush()].concat()).await?;
+        match printed.await {
+            Ok(()) => {}
+            Err(error) if error.is::<Closed>() => return Err(error),
+            Err(error) => {
+                failures += 1;
+                note(&plain(&format!("warning: cannot read the output of task {}: {error:#}", task.id)));
             }
         }
     }
@@ -106,7 +119,30 @@ pub(super) async fn print(args: &Logs, tasks: &[TaskRef]) -> Result<()> {
     Ok(())
 }
 
-async fn read(args: &Logs, task: &TaskRef) -> Result<Vec<(&'static str, Vec<u8>)>> {
+/// Nothing else is printed meanwhile, so a long line stays whole.
+async fn print_labeled(screen: &mut Screen, prefix: &str, mut blocks: Blocks) -> Result<()> {
+    let mut is_in_line = false;
+    let outcome = loop {
+        let block = match blocks.next().await {
+            Ok(Some(block)) => block,
+            end => break end.map(drop),
+        };
+        let mut labeled = Vec::new();
+        for part in block.split_inclusive(|byte| *byte == b'\n') {
+            if !std::mem::replace(&mut is_in_line, !part.ends_with(b"\n")) {
+                labeled.extend_from_slice(prefix.as_bytes());
+            }
+            labeled.extend_from_slice(part);
+        }
+        screen.write(labeled).await?;
+    };
+    if is_in_line {
+        screen.write(b"\n".to_vec()).await?;
+    }
+    outcome
+}
+
+async fn read(args: &Logs, task: &TaskRef) -> Result<Vec<(&'static str, Blocks)>> {
     let sandbox = task
         .sandbox(&args.job.server.master, args.container.as_deref().or(task.failed_member.as_deref()))
         .await?;
@@ -119,8 +155,7 @@ async fn read(args: &Logs, task: &TaskRef) -> Result<Vec<(&'static str, Vec<u8>)
             )));
             break;
         }
-        let (start, end) = last_lines_of(&sandbox, file, args.lines).await?;
-        tails.push((file, sandbox.read_ahead(file, start, end - start).await?.0));
+        tails.push((file, Blocks::of_last_lines(sandbox.clone(), file, args.lines).await?));
     }
     Ok(tails)
 }
@@ -128,6 +163,13 @@ async fn read(args: &Logs, task: &TaskRef) -> Result<Vec<(&'static str, Vec<u8>)
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn later_parts_of_a_long_line_are_marked() {
+        let mut labeler = Labeler::new("web.0.1", "stdout");
+        assert!(labeler.push(&vec![b'x'; LINE_BYTES_MAX]).starts_with(b"web.0.1 stdout | x"));
+        assert_eq!(labeler.push(b"x\ny\n"), b"web.0.1 stdout + x\nweb.0.1 stdout | y\n");
+    }
 
     #[test]
     fn line_is_labeled_once_however_it_is_split() {

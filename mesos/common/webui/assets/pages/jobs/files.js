@@ -58,7 +58,7 @@ export class Cursor {
     this.#unfinished = isWaiting ? last : '';
     if (last && !isWaiting) lines.push(last);
     if (from > known && lines.length > 1) lines.shift();
-    if (isFirst) return lines.slice(Math.max(0, lines.length - this.lines));
+    if (isFirst && lines.length >= this.lines) return lines.slice(lines.length - this.lines);
     return from > known ? [`[${from - known} bytes skipped]`, ...lines] : lines;
   }
 }
