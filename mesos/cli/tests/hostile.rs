@@ -7,6 +7,7 @@ mod disk;
 mod identifiers;
 mod messages;
 mod mutations;
+mod pressure;
 mod requests;
 mod restarts;
 mod subscribers;

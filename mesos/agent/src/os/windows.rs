@@ -243,7 +243,12 @@ impl Provisioner {
 pub(crate) enum LocalVolumes {}
 
 impl LocalVolumes {
-    pub(crate) async fn start(_: &Node, _: &Path, _: &Path, _: &LocalProviders) -> Result<Self, String> {
+    pub(crate) async fn start(
+        _: &Node,
+        _: &Path,
+        _: &AgentFlags,
+        _: &LocalProviders,
+    ) -> Result<Self, String> {
         Err(UNSUPPORTED.to_owned())
     }
 

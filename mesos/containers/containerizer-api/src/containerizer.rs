@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use libprocess::Future;
+use mesos_api::footprint::DiskUsage;
 use mesos_api::v1;
 
 use crate::Limits;
@@ -95,6 +96,12 @@ pub trait Containerizer: Send + Sync + 'static {
 
     /// Returns the container's resource usage, summed over its processes, and its limits.
     fn usage(&self, id: &v1::ContainerId) -> Future<v1::ResourceStatistics>;
+
+    /// Counts the files of a root container and its volumes. [`usage`](Self::usage) reports the latest count.
+    /// Returns `None` if the container has not started or is gone, or this containerizer does not measure.
+    fn measure_disk(&self, _id: &v1::ContainerId) -> Future<Option<DiskUsage>> {
+        Future::ready(None)
+    }
 
     /// Freezes the processes of a root container and its nested containers. They are thawed after `timeout` at the
     /// latest, and as soon as the agent exits. Returns `None` if the container is not running or cannot be frozen.

@@ -92,6 +92,10 @@ impl Containerizer for ComposingContainerizer {
         self.call_for(id, |p, cx, id| p.usage(cx, id))
     }
 
+    fn measure_disk(&self, id: &ContainerId) -> Future<Option<mesos_api::footprint::DiskUsage>> {
+        self.call_for(id, |p, _, id| p.mesos.measure_disk(id))
+    }
+
     fn status(&self, id: &ContainerId) -> Future<ContainerStatus> {
         self.call_for(id, |p, _, id| p.mesos.status(id))
     }

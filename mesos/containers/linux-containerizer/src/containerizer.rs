@@ -109,6 +109,11 @@ impl Containerizer for MesosContainerizer {
         self.pid.ask(move |p, cx| p.usage(cx, &id)).and_then(|usage| usage)
     }
 
+    fn measure_disk(&self, id: &v1::ContainerId) -> Future<Option<mesos_api::footprint::DiskUsage>> {
+        let id = id.clone();
+        self.pid.ask_future(move |p, cx| p.measure_disk(cx, &id))
+    }
+
     fn freeze(&self, id: &v1::ContainerId, timeout: Duration) -> Future<Option<Box<dyn FrozenContainer>>> {
         let id = id.clone();
         self.pid.ask_future(move |p, cx| p.freeze(cx, &id, timeout))

@@ -2,7 +2,7 @@
 
 mod cgroups;
 mod container_map;
-mod disk;
+pub(crate) mod disk;
 mod docker;
 mod filesystem;
 pub(crate) mod gpu;

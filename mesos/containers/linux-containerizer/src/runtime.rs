@@ -267,6 +267,9 @@ pub(crate) struct Record {
     /// Whether the owners of its volumes are left to a process with `ProcessOptions`.
     #[serde(default)]
     pub(crate) keeps_volume_owners: bool,
+    /// Whether it was launched by a release that enforces disk sizes by default.
+    #[serde(default)]
+    pub(crate) has_enforced_size: bool,
 }
 
 impl Record {

@@ -378,7 +378,8 @@ pub struct Requests {
     pub cpus: f64,
     /// Memory.
     pub mem: Size,
-    /// Space for the sandbox.
+    /// Space for the sandbox, its output and changes to the image. A task that exceeds it is stopped; `0MB`
+    /// declares no size.
     pub disk: Size,
     /// GPUs.
     pub gpus: u16,

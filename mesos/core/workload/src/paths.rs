@@ -99,6 +99,11 @@ impl Layout {
         self.meta().join("latest_destroy")
     }
 
+    /// Returns the file that lists the volumes whose sizes are not enforced.
+    pub fn inherited_volumes(&self) -> PathBuf {
+        self.meta().join("inherited_volumes.json")
+    }
+
     /// Returns the file with the committed reservations and volumes.
     pub fn resources_info(&self) -> PathBuf {
         self.meta().join("resources/resources.info")

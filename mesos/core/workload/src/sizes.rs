@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 pub use inherited::{InheritedVolumes, VolumeSize};
 use mesos_api::footprint::{DiskUsage, Footprint, VolumeUsage, bytes_of, is_for_sandbox};
+use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{ContainerId, Resource, Task};
 pub use pace::{Pace, time_to_count};
 
@@ -118,7 +119,7 @@ impl Sizes {
             Excess { subject, used_bytes: used.bytes, resources, verdict }
         };
         let mut found: Vec<Excess> = accounts.into_iter().filter(is_exceeded).map(excess).collect();
-        for volume in &usage.volumes {
+        for volume in usage.volumes.iter().filter(|volume| is_writable(&volume.resource)) {
             let is_spared = spares_inherited && inherited.contains(&volume.resource);
             found.extend(self.judge_volume(container, volume, is_spared));
         }
@@ -158,6 +159,10 @@ pub fn describe(executor: &Executor) -> String {
         [task] => format!("task '{task}'"),
         _ => format!("the tasks of executor '{}'", executor.id()),
     }
+}
+
+fn is_writable(volume: &Resource) -> bool {
+    volume.sandbox_volume().is_some_and(|volume| volume.mode() == Mode::Rw)
 }
 
 fn declared(task: &Task) -> Vec<Resource> {

@@ -75,7 +75,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         effective_capabilities: parsed("effective_capabilities", &flags.effective_capabilities)?,
         bounding_capabilities: parsed("bounding_capabilities", &flags.bounding_capabilities)?,
         container_disk_watch_interval: flags.container_disk_watch_interval,
-        enforce_container_disk_quota: flags.enforce_container_disk_quota,
+        enforce_container_disk_quota: flags.enforce_container_disk_quota == Some(true),
         work_dir: flags.work_dir.clone(),
         xfs_project_range: flags.xfs_project_range.clone(),
         disallow_sharing_agent_pid_namespace: flags.disallow_sharing_agent_pid_namespace,

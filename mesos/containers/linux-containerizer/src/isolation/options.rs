@@ -68,9 +68,9 @@ pub struct IsolationOptions {
     pub effective_capabilities: Option<CapabilityInfo>,
     /// `--bounding_capabilities`: the maximum set of capabilities that a container can be granted.
     pub bounding_capabilities: Option<CapabilityInfo>,
-    /// `--container_disk_watch_interval`: the interval between disk usage checks.
+    /// `--container_disk_watch_interval`: the interval at which `disk/xfs` looks for exceeded quotas.
     pub container_disk_watch_interval: Duration,
-    /// `--enforce_container_disk_quota`: whether to enforce the disk quotas of containers.
+    /// `--enforce_container_disk_quota`: whether `disk/xfs` enforces the disk quotas of containers.
     pub enforce_container_disk_quota: bool,
     /// `--work_dir`: holds sandboxes and the isolator state that must survive a reboot.
     pub work_dir: PathBuf,

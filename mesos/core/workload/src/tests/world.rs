@@ -183,7 +183,7 @@ fn summarize(effect: &Effect) -> Option<String> {
         Effect::Exited { executor, status, .. } => format!("exited {} {status}", executor.value),
         Effect::ToFramework { .. } => "to framework".to_owned(),
         Effect::After(wait, _) => format!("after {}", wait.as_secs()),
-        Effect::Collect(garbage) => format!("collect {}", garbage.len()),
+        Effect::Collect(garbage) | Effect::CollectFailed(garbage) => format!("collect {}", garbage.len()),
         Effect::MarkCompleted(_) => "seal".to_owned(),
         Effect::SyncResources { .. } => "sync".to_owned(),
         Effect::Exit(_) => "exit".to_owned(),
