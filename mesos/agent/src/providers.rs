@@ -83,7 +83,7 @@ pub(crate) async fn load(
     if !flags.local_volumes {
         return Ok((Some(providers), None));
     }
-    let started = LocalVolumes::start(node, work_dir, &flags.local_volumes_dir, &providers).await;
+    let started = LocalVolumes::start(node, work_dir, flags, &providers).await;
     Ok((Some(providers), Some(started.map_err(invalid("local_volumes"))?)))
 }
 

@@ -153,7 +153,12 @@ impl Flags {
         let directory = self.work_dir.join(LOG_DIRECTORY);
         stout::fs::create_dir_durable(&directory)?;
         // Job files can contain secrets.
-        mesos_os::set_mode(&directory, 0o700)?;
+        mesos_os::set_mode(&directory, 0o700).map_err(|error| {
+            io::Error::new(
+                error.kind(),
+                format!("failed to set the mode of {}: {error}", directory.display()),
+            )
+        })?;
         let peers = self.zk.as_ref().map(|url| url.child("job_replicas"));
         let network = Network::default();
         let options = mesos_log::Options {

@@ -11,8 +11,9 @@ use libprocess::Node;
 use mesos_csi_plugin::{Damage, LocalPlugin, Options, PublishBy};
 use mesos_resource_provider::{DiskProfiles, LocalProviders, storage};
 use serde_json::json;
+use stout::fs::reserve;
 
-use crate::flags::message;
+use crate::flags::{AgentFlags, message};
 use crate::health::Finding;
 
 /// The name of the provider, its plugin and its profile.
@@ -29,17 +30,23 @@ pub(crate) struct LocalVolumes {
 }
 
 impl LocalVolumes {
-    /// Starts the plugin with its volumes in `root`, and adds its provider.
+    /// Starts the plugin with its volumes in `--local_volumes_dir`, and adds its provider.
     pub(crate) async fn start(
         node: &Node,
         work_dir: &Path,
-        root: &Path,
+        flags: &AgentFlags,
         providers: &LocalProviders,
     ) -> Result<Self, Box<dyn Error + Send + Sync>> {
+        let root = work_dir.join(&flags.local_volumes_dir);
         // Links need no privileges, and leave nothing mounted when a temporary cluster ends.
-        let options = Options { publish_by: PublishBy::Link, ..Options::new(work_dir.join(root), NAME) };
-        let (root, sockets) = (options.root.clone(), work_dir.join("csi/.endpoints").join(NAME));
-        let (sockets, socket) = node.run_blocking(move || prepare(&root, &sockets)).await??;
+        let options = Options { publish_by: PublishBy::Link, ..Options::new(root.clone(), NAME) };
+        let (usual, fallback) =
+            (work_dir.join("csi/.endpoints").join(NAME), flags.runtime_dir.join("local_volumes"));
+        let prepare = move || {
+            stout::fs::create_dir_durable(&root)?;
+            prepare_socket(&usual, &fallback)
+        };
+        let (sockets, socket) = node.run_blocking(prepare).await??;
         let plugin = LocalPlugin::start(node, options, &socket).await?;
 
         let variables = json!([
@@ -70,16 +77,20 @@ impl LocalVolumes {
     }
 }
 
-/// Creates the directories. Returns the socket's directory and the path to bind.
-fn prepare(root: &Path, sockets: &Path) -> io::Result<(File, PathBuf)> {
-    stout::fs::create_dir_durable(root)?;
-    stout::fs::create_dir_durable(sockets)?;
+/// Creates a directory for the socket, and returns it with the path to bind. A socket cannot be made from a spare of the
+/// reserve, and space that is freed for it goes to whatever fills the disk, so on a full disk it is in `fallback`.
+fn prepare_socket(usual: &Path, fallback: &Path) -> io::Result<(File, PathBuf)> {
+    let has_room = |directory: &Path| tempfile::tempfile_in(directory).map(drop);
+    let sockets = match stout::fs::create_dir_durable(usual).and_then(|()| has_room(usual)) {
+        Err(error) if reserve::is_full(&error) => {
+            stout::fs::create_dir_durable(fallback)?;
+            // The runtime directory may be on the same disk.
+            reserve::retry(fallback, 0, || has_room(fallback)).map(|()| fallback)?
+        }
+        created => created.map(|()| usual)?,
+    };
     // Restrict access to the plugin to the agent's user.
     fs::set_permissions(sockets, fs::Permissions::from_mode(0o700))?;
-    // On a full disk, this frees an inode for the socket.
-    let placeholder = sockets.join("placeholder");
-    stout::fs::reserve::retry(&placeholder, 0, || File::create(&placeholder))?;
-    fs::remove_file(placeholder)?;
     let (directory, socket) = (File::open(sockets)?, sockets.join("csi.sock"));
     if socket.as_os_str().len() <= SOCKET_PATH_MAX {
         return Ok((directory, socket));
