@@ -2,6 +2,7 @@
 
 mod archives;
 mod crashes;
+mod damage;
 mod devices;
 mod external;
 mod lost_mounts;

@@ -162,12 +162,16 @@ impl Store {
             Backing::Image => length_of(&data),
             Backing::Directory => crate::usage::sum(&data).map_or(0, |(bytes, _)| bytes),
         };
+        let problem = match cause.kind() {
+            io::ErrorKind::NotFound => "is missing".to_owned(),
+            io::ErrorKind::InvalidData => "is damaged".to_owned(),
+            _ => format!("cannot be read ({cause})"),
+        };
         let message = format!(
-            "the record of {} '{id}' is damaged ({cause}); its data is kept in '{}': restore the record from a \
-             backup, or save the data and remove '{}'",
+            "the {}'s data is kept in '{}', but the record.json beside it {problem}: restore that from a \
+             backup, or save the data and remove their directory",
             kind.singular(),
-            data.display(),
-            directory.display()
+            data.display()
         );
         Damage { id: id.to_owned(), directory, message, serial, backing, size }
     }
