@@ -22,8 +22,8 @@ fn fill_files(directory: &std::path::Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// One task fills the agent's disk while another finishes. The terminal update is delivered once space is
-/// freed, and earlier acknowledgements still hold.
+/// One task fills the agent's disk while another finishes. The terminal update is delivered
+/// at once, and earlier acknowledgements still hold.
 #[test]
 fn nothing_is_lost_while_the_disk_is_full_as_root() {
     let scratch = Scratch::new();
@@ -52,10 +52,8 @@ fn nothing_is_lost_while_the_disk_is_full_as_root() {
 
     // Larger than the free space in the last page of the agent's checkpoint file.
     let finished = executor.update_with("ending", "TASK_FINISHED", &"x".repeat(16 << 10));
-    until("the agent to log the error or exit", || {
-        let log = cluster.agent_daemon(0).log();
-        (log.contains("os error 28") || !cluster.agent_daemon(0).is_running()).then_some(())
-    });
+    let statuses = framework.updates_to_end("ending");
+    assert!(statuses.iter().all(|status| status["uuid"] == finished), "{statuses:?}");
     // A task launched now fails with a terminal update, without affecting the others.
     let offer = framework.offer();
     framework.launch(&offer, &[command_task("unlucky", &offer, "true")]);
@@ -64,11 +62,6 @@ fn nothing_is_lost_while_the_disk_is_full_as_root() {
     fill_files(scratch.path(), &mut files);
     assert_eq!(files.len(), 1, "{files:?}");
     files.iter().for_each(|file| fs::File::create(file).map(drop).expect("a file that can be emptied"));
-    if !cluster.agent_daemon(0).is_running() {
-        cluster.restart_agent(0);
-    }
-    let statuses = framework.updates_to_end("ending");
-    assert!(statuses.iter().all(|status| status["uuid"] == finished), "{statuses:?}");
     framework.updates_to_end("unlucky");
     let tasks = json!([{ "task_id": task_id("filling") }]);
     framework.call(json!({ "type": "RECONCILE", "reconcile": { "tasks": tasks } }));
