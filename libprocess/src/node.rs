@@ -93,6 +93,8 @@ struct Inner {
     /// Set when the tokio runtime has shut down. Actors then terminate silently.
     abandoned: AtomicBool,
     essential_failure: tokio::sync::SetOnce<ActorFailure>,
+    /// Joins the wait group of blocking work, which the shutdown of the tokio runtime waits for.
+    blocking_member: std::sync::Weak<std::sync::mpsc::Sender<std::convert::Infallible>>,
 }
 
 impl WatchedNode for Inner {
@@ -321,7 +323,7 @@ impl Node {
         };
         match self.inner.runtime.blocking_time() {
             None => {
-                let member = self.inner.tasks.member();
+                let member = self.inner.blocking_member.upgrade();
                 self.inner.runtime.run_blocking(move || {
                     let _member = member;
                     work();

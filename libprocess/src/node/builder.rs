@@ -20,6 +20,10 @@ use crate::runtime::{CallerThread, Runtime, Scheduler, Tasks, Threads};
 use crate::tls::Tls;
 use crate::{Clock, remote};
 
+/// How long the shutdown of the tokio runtime waits for blocking work. The work may be waiting for a tokio task that
+/// is dropped only afterward, so this has a limit.
+const BLOCKING_WORK_WAIT: Duration = Duration::from_secs(60);
+
 /// The default of [`NodeBuilder::runtime_shutdown_timeout`].
 const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -144,8 +148,9 @@ impl NodeBuilder {
         self
     }
 
-    /// Sets how long the shutdown of the tokio runtime waits for handlers, background tasks and blocking work that are
-    /// running at that moment. One that takes longer panics if it then uses a tokio timer. The default is half a second.
+    /// Sets how long the shutdown of the tokio runtime waits for handlers and background tasks that are running at
+    /// that moment. One that takes longer panics if it then uses a tokio timer. The default is half a second.
+    /// [Blocking work](Node::run_blocking) gets at least a minute.
     pub fn runtime_shutdown_timeout(mut self, timeout: Duration) -> Self {
         self.runtime_shutdown_timeout = timeout;
         self
@@ -225,6 +230,8 @@ impl NodeBuilder {
         #[cfg(feature = "metrics")]
         let dead_letters = dead_letters.with_metric(&metrics);
         let (member, group) = mpsc::channel();
+        let (blocking_member, blocking_group) = mpsc::channel();
+        let blocking_member = Arc::new(blocking_member);
         let inner = Inner {
             address: SocketAddr::new(ip, self.advertise_port.unwrap_or(bound.port())),
             hostname: self.hostname.unwrap_or_else(|| ip.to_string()),
@@ -248,13 +255,16 @@ impl NodeBuilder {
             numbers: AtomicU64::new(0),
             abandoned: AtomicBool::new(false),
             essential_failure: Default::default(),
+            blocking_member: Arc::downgrade(&blocking_member),
         };
         let node = Node { inner: Arc::new(inner) };
         node.remote().start(&node)?;
         node.inner.runtime.watch(node.downgrade().0);
         opening.start(&node, self.tls);
         let group = (!node.inner.runtime.is_own()).then_some(group);
-        let guard = RuntimeGuard { node: node.downgrade(), group, timeout: self.runtime_shutdown_timeout };
+        let blocking = group.is_some().then_some((blocking_member, blocking_group));
+        let guard =
+            RuntimeGuard { node: node.downgrade(), group, blocking, timeout: self.runtime_shutdown_timeout };
         runtime.spawn(async move {
             let _guard = guard;
             std::future::pending::<()>().await;
@@ -276,6 +286,8 @@ struct RuntimeGuard {
     node: WeakNode,
     /// The wait group. `None` with a custom scheduler, which may need the waiting thread to run anything.
     group: Option<mpsc::Receiver<Infallible>>,
+    /// The wait group of blocking work, with the member that keeps it open.
+    blocking: Option<(Arc<mpsc::Sender<Infallible>>, mpsc::Receiver<Infallible>)>,
     timeout: Duration,
 }
 
@@ -289,6 +301,12 @@ impl Drop for RuntimeGuard {
             && group.recv_timeout(self.timeout) == Err(RecvTimeoutError::Timeout)
         {
             warn!(timeout = ?self.timeout, "stopping tokio while a handler or background task is running");
+        }
+        if let Some((member, group)) = self.blocking.take() {
+            drop(member);
+            if group.recv_timeout(self.timeout.max(BLOCKING_WORK_WAIT)) == Err(RecvTimeoutError::Timeout) {
+                warn!("stopping tokio while blocking work is running");
+            }
         }
     }
 }

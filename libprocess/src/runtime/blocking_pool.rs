@@ -55,7 +55,7 @@ pub fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static
     result
 }
 
-/// Queues a job. It is dropped only if the runtime shuts down before it starts.
+/// Queues a job. It is dropped only if the runtime shuts down before the pool has a thread.
 pub(super) fn submit(runtime: &Handle, job: Job) {
     let pool = BlockingPool::of(runtime);
     let mut state = pool.state.lock();
@@ -188,7 +188,8 @@ impl Drop for Keeper {
         POOLS.lock().retain(|(_, pool)| !Arc::ptr_eq(pool, &self.0));
         let mut state = self.0.state.lock();
         state.is_closed = true;
-        let waiting = std::mem::take(&mut state.queue);
+        // The threads finish the queue before they exit.
+        let waiting = (state.threads == 0).then(|| std::mem::take(&mut state.queue));
         drop(state);
         self.0.changed.notify_all();
         drop(waiting);

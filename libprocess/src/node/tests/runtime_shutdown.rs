@@ -61,6 +61,22 @@ fn in_a_handler(node: &Node, probe: Probe) {
 fn keep_running(_runtime: &Runtime, _node: Node) {}
 
 #[test]
+fn runtime_waits_for_blocking_work_beyond_the_timeout() {
+    for mut builder in [Builder::new_current_thread(), Builder::new_multi_thread()] {
+        let runtime = builder.worker_threads(2).enable_all().build().unwrap();
+        let node =
+            runtime.block_on(Node::builder().runtime_shutdown_timeout(Duration::ZERO).start()).unwrap();
+        let (finish, finished) = mpsc::channel();
+        drop(node.run_blocking(move || {
+            std::thread::sleep(DROP_WAIT);
+            finish.send(()).unwrap();
+        }));
+        drop(runtime);
+        assert_eq!(finished.try_recv(), Ok(()));
+    }
+}
+
+#[test]
 fn runtime_waits_for_a_running_handler() {
     check(in_a_handler, keep_running);
 }
