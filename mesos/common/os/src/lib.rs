@@ -71,7 +71,9 @@ mod tests {
 
     #[test]
     fn host_resources_are_detected() {
-        for space in [memory().unwrap(), disk(&std::env::temp_dir()).unwrap()] {
+        let Disk { total, free, available, .. } = disk(&std::env::temp_dir()).unwrap();
+        assert!(available <= free);
+        for space in [memory().unwrap(), Space { total, free }] {
             assert!(space.total > 1 << 20 && space.free <= space.total, "{space:?}");
         }
         assert!(processors() >= Some(1) && hostname().is_some());

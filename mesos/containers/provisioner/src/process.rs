@@ -7,6 +7,7 @@ mod pulls;
 mod recover;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::io::ErrorKind;
 use std::sync::Arc;
 
 pub(crate) use access::Rules;
@@ -31,7 +32,7 @@ const DIGESTS_MAX: usize = 1024;
 /// The actor that manages images and creates root file systems.
 pub(crate) struct ProvisionerProcess {
     options: Arc<Options>,
-    /// `None` while the disk has been too full for a trial.
+    /// `None` while the disk has been full or read-only, which rules out a trial.
     backend: Option<Backend>,
     store: Store,
     /// Releases the store's lock when this actor terminates.
@@ -103,7 +104,7 @@ impl ProvisionerProcess {
             Containers::open(&options.provisioner_dir).map_err(failed(&options.provisioner_dir))?;
         let backend = match options.backend.map_or_else(|| Backend::best(directories.path()), Ok) {
             Ok(backend) => Some(backend),
-            Err(error) if is_out_of_space(&error) => None,
+            Err(error) if is_out_of_space(&error) || error.kind() == ErrorKind::ReadOnlyFilesystem => None,
             Err(error) => return Err(failed(&options.provisioner_dir)(error)),
         };
         let (path, images) = (store.path().display(), contents.images.len());

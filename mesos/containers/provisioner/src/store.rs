@@ -101,8 +101,11 @@ impl Store {
         for name in ["images", "layers", "staging", "downloads", "gc"] {
             private_directory(&store.path.join(name))?;
         }
-        let file =
-            OpenOptions::new().create(true).truncate(false).write(true).open(store.path.join("lock"))?;
+        let lock = store.path.join("lock");
+        let file = match OpenOptions::new().create(true).truncate(false).write(true).open(&lock) {
+            Err(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => File::open(&lock)?,
+            file => file?,
+        };
         match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
             Ok(lock) => Ok((store, lock)),
             Err((_, _)) => {
