@@ -215,7 +215,8 @@ mod tests {
 
     fn write(log: &LogFile, line: &str) {
         log.push(line.as_bytes());
-        while log.queue().done < log.queue().queued {
+        let last = log.queue().queued;
+        while log.queue().done < last {
             log.wait();
         }
     }
