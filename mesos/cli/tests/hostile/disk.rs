@@ -7,7 +7,7 @@ use mesos_testing::SmallDisk;
 use serde_json::json;
 
 use crate::harness::{
-    Cluster, Executor, Framework, Scratch, command_task, executor_task, finish, framework_info, mesos,
+    Cluster, Executor, Framework, Scratch, command_task, executor_task, finish, framework_info, get, mesos,
     set_weight, task_id, until, weighted_roles,
 };
 
@@ -54,15 +54,14 @@ fn nothing_is_lost_while_the_disk_is_full_as_root() {
     let finished = executor.update_with("ending", "TASK_FINISHED", &"x".repeat(16 << 10));
     let statuses = framework.updates_to_end("ending");
     assert!(statuses.iter().all(|status| status["uuid"] == finished), "{statuses:?}");
-    // A task launched now fails with a terminal update, without affecting the others.
-    let offer = framework.offer();
-    framework.launch(&offer, &[command_task("unlucky", &offer, "true")]);
+    let is_reported = || get(cluster.master(), "/master/agent-conditions").text().contains("DISK_FULL");
+    until("the master to know that the disk is full", || is_reported().then_some(()));
 
     let mut files = Vec::new();
     fill_files(scratch.path(), &mut files);
     assert_eq!(files.len(), 1, "{files:?}");
     files.iter().for_each(|file| fs::File::create(file).map(drop).expect("a file that can be emptied"));
-    framework.updates_to_end("unlucky");
+    until("the condition to end", || (!is_reported()).then_some(()));
     let tasks = json!([{ "task_id": task_id("filling") }]);
     framework.call(json!({ "type": "RECONCILE", "reconcile": { "tasks": tasks } }));
     assert_eq!(framework.update_of("filling")["state"], "TASK_RUNNING");
