@@ -222,6 +222,10 @@ where
                 .problems()
                 .iter()
                 .for_each(|problem| note(&format!("{}{program}: {problem}", logging::error_prefix())));
+            // Flags are also read from files, and a supervisor does not restart a daemon after a usage error.
+            if mesos_os::shortage::lacks_descriptors() {
+                return ExitCode::FAILURE;
+            }
             note(&format!("'{program} --help' lists the flags"));
             ExitCode::from(USAGE)
         }

@@ -60,13 +60,15 @@ fn repeated(servers: &str, timeout: Duration) -> String {
     vec![servers; entries.div_ceil(servers.split(',').count())].join(",")
 }
 
-/// Checks that the client's reactor can start. It does so in the first connection of the process, and panics if it
-/// gets no thread or too few file descriptors.
-fn check_reactor() -> std::io::Result<()> {
+/// Starts the client's reactor if it can start. The client would do that later, and panic if it then got no thread or
+/// too few file descriptors.
+fn start_reactor() -> std::io::Result<()> {
     static IS_STARTED: AtomicBool = AtomicBool::new(false);
     if !IS_STARTED.load(Ordering::Relaxed) {
-        let _descriptors = [std::io::pipe()?, std::io::pipe()?, std::io::pipe()?];
         let _ = std::thread::Builder::new().spawn(|| ())?.join();
+        drop([std::io::pipe()?, std::io::pipe()?, std::io::pipe()?]);
+        let timer = std::pin::pin!(async_io::Timer::after(Duration::from_secs(1)));
+        let _ = timer.poll(&mut std::task::Context::from_waker(std::task::Waker::noop()));
         IS_STARTED.store(true, Ordering::Relaxed);
     }
     Ok(())
@@ -79,7 +81,7 @@ pub(super) async fn connect(
     timeout: Duration,
     has_members: bool,
 ) -> Result<Client, SessionError> {
-    check_reactor()
+    start_reactor()
         .map_err(|error| SessionError::Transient(format!("failed to start the ZooKeeper client: {error}")))?;
     // The oldest supported protocol version is sufficient, and newer servers accept it too.
     let connector = Client::connector().with_server_version(3, 4, 0).with_session_timeout(timeout);
