@@ -75,3 +75,20 @@ fn daemons_restart_and_stop_a_job_while_a_writer_keeps_the_disk_full_as_root() {
     shell.output(&job("apply stopped.toml"));
     assert_eq!(running(&shell, &bystander, "task_id"), task);
 }
+
+#[test]
+fn volume_that_is_too_small_grows_with_its_job_file() {
+    let cluster = Cluster::separate(1, &[], &["--container_disk_watch_interval=100ms"]);
+    let (shell, port) = (Shell::of(&cluster), free_port());
+    let _server = serve(&shell, port, "");
+    let apply = |size: &str, script: &str| {
+        let volumes = format!("volumes = [{{ path = \"data\", size = \"{size}\" }}]");
+        let command = format!("command = \"{script} && exec sleep 600\"");
+        write(&shell, "db", &["role = \"db\"", &volumes, &command, "update.healthy_for = \"1s\""]);
+        format!("job apply db.toml --server 127.0.0.1:{port}")
+    };
+    shell.output(&apply("2MB", "touch data/rows"));
+    shell.output(&apply("8MB", "test -e data/rows && head -c 5000000 /dev/zero >data/rows"));
+    assert!(shell.output("volumes list").contains("8MB"));
+    shell.fails(&apply("2MB", "true"), "cannot shrink");
+}

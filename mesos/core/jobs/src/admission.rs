@@ -244,11 +244,11 @@ impl Scheduler {
         }
         if !job.header.is_purged {
             let is_kept = |volume: &Volume| {
-                successor(volume).is_none_or(|after| size(after) == size(volume) && old.role == new.role)
+                successor(volume).is_none_or(|after| size(after) >= size(volume) && old.role == new.role)
             };
             require(
                 old.local_volumes().all(is_kept),
-                "volumes: the size and role of a local volume cannot change; to start with an empty one, give it \
+                "volumes: a local volume cannot shrink or change its role; to start with an empty one, give it \
                  another id, and use --change-volumes",
             )?;
         }

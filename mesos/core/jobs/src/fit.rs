@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mesos_api::v1::offer::operation::GrowVolume;
 use mesos_api::v1::resource::{DiskInfo, ReservationInfo, disk_info, reservation_info};
 use mesos_api::v1::{self, Attribute, DomainInfo};
 use mesos_job_api::spec::{EXECUTOR_RESOURCES, Requests, Size, Source, Spec, Volume};
@@ -115,6 +116,8 @@ pub(crate) struct Claim {
     /// The disk to reserve and the volumes to create before the launch.
     pub(crate) reserve: Vec<v1::Resource>,
     pub(crate) create: Vec<v1::Resource>,
+    /// The volumes that are smaller than the job declares.
+    pub(crate) grow: Vec<GrowVolume>,
 }
 
 impl Available {
@@ -325,12 +328,14 @@ impl Claim {
         let existing = left.iter().find(|resource| resource.persistence_id() == Some(&id)).cloned();
         let holds_data = request.used.is_some_and(|used| used.contains(&id));
         match (existing, &volume.source) {
-            (Some(existing), Source::Local { size, .. }) if existing.scalar() < Some(megabytes(*size)) => {
-                Err(Misfit::VolumeTooSmall(id))
-            }
-            (Some(existing), _) => {
+            (Some(existing), source) => {
                 left.remove(&existing);
-                let mut attached = existing.to_proto();
+                let mut attached = match source {
+                    Source::Local { size, .. } if existing.scalar() < Some(megabytes(*size)) => {
+                        self.add_growth(left, &existing, megabytes(*size))?
+                    }
+                    _ => existing.to_proto(),
+                };
                 attached.disk.get_or_insert_default().volume = Some(sandbox_mount(volume));
                 self.shares.task.push(attached);
                 Ok(())
@@ -349,6 +354,36 @@ impl Claim {
             }
             (None, _) => Err(Misfit::VolumeUnavailable { id, role: request.spec.role.clone() }),
         }
+    }
+
+    /// Takes the disk that a volume lacks, with the volume's own reservation. Returns the grown volume.
+    fn add_growth(
+        &mut self,
+        left: &mut Resources,
+        volume: &Resource,
+        size: Scalar,
+    ) -> Result<v1::Resource, Misfit> {
+        let sized = |disk: &Resource, size: Scalar| v1::Resource {
+            scalar: Some(v1::value::Scalar { value: size.as_f64() }),
+            ..disk.to_proto()
+        };
+        let missing = size - volume.scalar().unwrap_or_default();
+        let addition = v1::Resource { disk: None, ..sized(volume, missing) };
+        let can_reserve =
+            matches!(volume.reservations(), [it] if it.r#type() == reservation_info::Type::Dynamic);
+        let suits = |disk: &Resource| {
+            disk.reservations() == volume.reservations() || can_reserve && disk.is_unreserved()
+        };
+        let found =
+            candidates(left, "disk").into_iter().find(|disk| suits(disk) && disk.scalar() >= Some(missing));
+        let mut disk = found.ok_or(Misfit::Resource("disk"))?;
+        disk.shrink(missing);
+        left.remove(&disk);
+        if disk.is_unreserved() {
+            self.reserve.push(addition.clone());
+        }
+        self.grow.push(GrowVolume { volume: volume.to_proto(), addition });
+        Ok(sized(volume, size))
     }
 
     /// Takes the disk for a new volume, and reserves it unless it is reserved.

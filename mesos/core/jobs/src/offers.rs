@@ -209,6 +209,7 @@ impl Offered {
             let create = operation::Create { volumes: claim.create.clone() };
             self.operations.push(Operation::create(create));
         }
+        self.operations.extend(claim.grow.iter().cloned().map(Operation::grow_volume));
     }
 
     pub(crate) fn launch(&mut self, workload: Workload) {

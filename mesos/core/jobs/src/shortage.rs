@@ -47,8 +47,6 @@ pub(crate) enum Misfit {
     Port(u16),
     #[error("volume '{id}' is not available to role '{role}'")]
     VolumeUnavailable { id: String, role: String },
-    #[error("volume '{0}' exists with a smaller size")]
-    VolumeTooSmall(String),
     #[error("the released volume still exists")]
     ReleasedVolume,
     #[error("volume '{0}' may be a released one")]

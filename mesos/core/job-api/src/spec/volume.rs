@@ -99,7 +99,7 @@ impl Volume {
 struct Table {
     /// Where the volume appears: in the sandbox, or with an image at an absolute path.
     path: String,
-    /// Selects a local volume for each instance, named `JOB.INSTANCE.ID`. Its size and role cannot change.
+    /// Selects a local volume for each instance, named `JOB.INSTANCE.ID`. It can grow, but its role is fixed.
     size: Option<Size>,
     /// With `size`: identifies the volume. Defaults to `path`, with `.` for each inner `/`.
     #[serde(skip_serializing_if = "Option::is_none")]
