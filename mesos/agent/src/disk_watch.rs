@@ -12,7 +12,7 @@ use std::sync::Arc;
 use libprocess::{Context, Node, Pid};
 use mesos_api::footprint::Footprint;
 use mesos_containerizer_api::Containerizer;
-use mesos_workload::pressure::Level;
+use mesos_workload::pressure::{Baseline, Level};
 use mesos_workload::sizes::{Enforcement, Pace, Sizes};
 
 use self::inherited::Inheritance;
@@ -26,6 +26,7 @@ pub(crate) struct DiskWatch {
     sizes: Sizes,
     pace: Pace,
     inheritance: Inheritance,
+    baseline: Baseline,
     /// What is too large and keeps running, by root container.
     tolerated: BTreeMap<String, Vec<Finding>>,
 }
@@ -36,6 +37,7 @@ impl DiskWatch {
             sizes: Sizes::new(enforcement(flags)),
             pace: Pace::new(flags.container_disk_watch_interval),
             inheritance: Inheritance::read(node, layout).await,
+            baseline: Baseline::default(),
             tolerated: BTreeMap::new(),
         }
     }

@@ -1,6 +1,7 @@
 //! Stores which volumes are from before sizes were enforced.
 
 use libprocess::{Context, Node};
+use mesos_api::footprint::DiskUsage;
 use mesos_workload::sizes::InheritedVolumes;
 use mesos_workload::{File, Layout};
 use tracing::warn;
@@ -36,6 +37,15 @@ impl AgentProcess {
     pub(crate) fn inherit_volumes(&mut self, cx: &mut Context<Self>) {
         if self.disks.inheritance.volumes.add_new_sources(&self.workload) {
             self.store_inheritance(cx);
+        }
+    }
+
+    /// Inherits the volumes of a container that an earlier release has started.
+    pub(super) fn inherit_volumes_of(&mut self, cx: &mut Context<Self>, usage: &DiskUsage) {
+        for volume in usage.volumes.iter().filter(|_| usage.is_inherited) {
+            if self.disks.inheritance.volumes.adopt(&self.workload, &volume.resource) {
+                self.store_inheritance(cx);
+            }
         }
     }
 

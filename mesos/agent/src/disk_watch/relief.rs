@@ -9,7 +9,7 @@ use mesos_api::ext::v1::agent_condition::Kind;
 use mesos_api::footprint::DiskUsage;
 use mesos_api::v1::ContainerId;
 use mesos_containerizer_api::ContainerState;
-use mesos_workload::pressure::{Level, Shortage};
+use mesos_workload::pressure::{Level, Shortage, Supply};
 use mesos_workload::sizes::{describe, occupant, time_to_count};
 use mesos_workload::{Executor, ExecutorState, Workload};
 use tracing::debug;
@@ -117,9 +117,11 @@ impl Watcher {
         self.trim(None).await?;
         let Some(level) = self.pressed(&self.setup.flags.work_dir).await? else { return Ok(None) };
         let occupants: Vec<_> = suspects.iter().map(|it| occupant(&it.executor, &it.usage)).collect();
-        let culprit = |shortage: Shortage| Some((&suspects[level.culprit(shortage, &occupants)?], shortage));
-        let mut culprits = self.shortages(level).into_iter().filter_map(culprit);
-        let Some((culprit, shortage)) = culprits.find(|(it, _)| !it.usage.is_inherited) else {
+        let (headroom, judged) = (self.setup.flags.gc_disk_headroom, occupants.clone());
+        let found =
+            self.agent.ask(move |agent, _cx| agent.disks.baseline.culprit(level, headroom, &judged)).await?;
+        let found = found.map(|(index, shortage)| (&suspects[index], shortage));
+        let Some((culprit, shortage)) = found.filter(|(it, _)| !it.usage.is_inherited) else {
             let files = suspects.iter().flat_map(|it| it.usage.volumes.iter().map(|volume| volume.used));
             let files = files.chain(occupants.iter().map(|it| it.used)).map(|used| used.inodes).sum();
             return Ok(Some(Search { time: self.agent.node().now(), cost: time_to_count(files), level }));
@@ -146,7 +148,7 @@ impl Watcher {
         level.shortages(self.setup.flags.gc_disk_headroom)
     }
 
-    async fn level(&self, path: &Path) -> Result<Option<Level>, FutureError> {
+    pub(super) async fn level(&self, path: &Path) -> Result<Option<Level>, FutureError> {
         let path = path.to_owned();
         let measure = move || {
             level(&path)
@@ -165,11 +167,12 @@ fn ended_sandboxes(workload: &Workload) -> Vec<PathBuf> {
 
 fn eviction(culprit: &Suspect, Shortage { supply, .. }: Shortage) -> String {
     let used = supply.describe(supply.of(culprit.usage.sandboxes()));
-    format!(
-        "The agent's disk is nearly full, and {}, with {used}, is furthest above its share; declare the disk space \
-         that it needs, or write less",
-        describe(&culprit.executor)
-    )
+    let remedy = match supply {
+        Supply::Bytes => "declare the disk space that it needs, or write less",
+        Supply::Inodes => "create fewer files, or declare a larger part of the disk",
+    };
+    let task = describe(&culprit.executor);
+    format!("The agent's disk is nearly full, and {task}, with {used}, is furthest above its share; {remedy}")
 }
 
 fn finding(path: &Path, level: Level, Shortage { supply, .. }: Shortage) -> Finding {

@@ -3,7 +3,7 @@
 mod inherited;
 mod pace;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 pub use inherited::{InheritedVolumes, VolumeSize};
@@ -31,6 +31,8 @@ pub enum Enforcement {
 pub struct Excess {
     /// The task or volume, for people.
     pub subject: String,
+    /// The directory, if it is a volume.
+    pub volume: Option<PathBuf>,
     /// Its measured size.
     pub used_bytes: u64,
     /// The disk resources that it exceeds.
@@ -54,12 +56,14 @@ impl Excess {
     /// Describes the excess and its remedy.
     pub fn message(&self) -> String {
         let (used, size) = (megabytes(self.used_bytes), megabytes(bytes_of(&self.resources)));
-        let remedy = match self.verdict {
-            Verdict::Stop(_) => "declare more disk space, or write less",
-            Verdict::Inherited => {
-                "sizes from before the upgrade are not enforced, but that of a new task or a resized volume is"
+        let remedy = match (&self.verdict, &self.volume) {
+            (Verdict::Inherited, _) => {
+                "sizes from before the upgrade are not enforced, but that of a new task or a resized volume is".into()
             }
-            Verdict::NotGrowing => "a task that adds to it is stopped, so enlarge it or delete files in it",
+            (_, Some(directory)) => {
+                format!("a task that adds to it is stopped, so raise its size, or delete files in {}", directory.display())
+            }
+            (_, None) => "declare more disk space, or write less".into(),
         };
         format!("Disk usage ({used}) of {} exceeds quota ({size}); {remedy}", self.subject)
     }
@@ -74,8 +78,8 @@ pub fn megabytes(bytes: u64) -> String {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Sizes {
     enforcement: Enforcement,
-    /// The latest size of each volume that is too large.
-    overfull: BTreeMap<PathBuf, u64>,
+    /// The enforced volumes that are too large, with the latest size that was measured for each of their users.
+    overfull: BTreeMap<PathBuf, BTreeMap<String, u64>>,
 }
 
 /// Files that count against one size.
@@ -116,7 +120,7 @@ impl Sizes {
         let excess = |Account { subject, container, used, resources }: Account<'_>| {
             let is_spared = spares_inherited && usage.is_inherited;
             let verdict = if is_spared { Verdict::Inherited } else { Verdict::Stop(container.clone()) };
-            Excess { subject, used_bytes: used.bytes, resources, verdict }
+            Excess { subject, volume: None, used_bytes: used.bytes, resources, verdict }
         };
         let mut found: Vec<Excess> = accounts.into_iter().filter(is_exceeded).map(excess).collect();
         for volume in usage.volumes.iter().filter(|volume| is_writable(&volume.resource)) {
@@ -126,21 +130,46 @@ impl Sizes {
         found
     }
 
+    /// Returns the volumes that must be measured often, because each restart of a task can add to them.
+    pub fn overfull(&self) -> impl Iterator<Item = &PathBuf> {
+        self.overfull.keys()
+    }
+
+    /// Forgets the containers that have ended, and the volumes that are gone.
+    pub fn retain(&mut self, live: &BTreeSet<String>, exists: impl Fn(&PathBuf) -> bool) {
+        self.overfull.retain(|directory, users| {
+            users.retain(|user, _| live.contains(user));
+            exists(directory)
+        });
+    }
+
     fn judge_volume(&mut self, user: &ContainerId, volume: &VolumeUsage, is_spared: bool) -> Option<Excess> {
         let used_bytes = volume.used.bytes;
         if used_bytes <= bytes_of([&volume.resource]) {
             self.overfull.remove(&volume.directory);
             return None;
         }
-        let earlier = self.overfull.insert(volume.directory.clone(), used_bytes);
-        let verdict = match earlier {
-            _ if is_spared => Verdict::Inherited,
-            Some(earlier) if used_bytes <= earlier => Verdict::NotGrowing,
-            _ => Verdict::Stop(user.clone()),
+        let is_known = self.overfull.contains_key(&volume.directory);
+        let verdict = if is_spared {
+            Verdict::Inherited
+        } else {
+            let users = self.overfull.entry(volume.directory.clone()).or_default();
+            match users.insert(user.value.clone(), used_bytes) {
+                // A stopped user may have written more after its last measurement.
+                None if is_known => Verdict::NotGrowing,
+                Some(earlier) if used_bytes <= earlier => Verdict::NotGrowing,
+                _ => Verdict::Stop(user.clone()),
+            }
         };
         let id = volume.resource.disk.as_ref()?.persistence.as_ref().map_or("", |it| &it.id);
         let resources = vec![volume.resource.clone()];
-        Some(Excess { subject: format!("volume '{id}'"), used_bytes, resources, verdict })
+        Some(Excess {
+            subject: format!("volume '{id}'"),
+            volume: Some(volume.directory.clone()),
+            used_bytes,
+            resources,
+            verdict,
+        })
     }
 }
 
@@ -148,6 +177,7 @@ impl Sizes {
 pub fn occupant(executor: &Executor, usage: &DiskUsage) -> Occupant {
     let is_declared = executor.launched.values().any(|task| !declared(task).is_empty());
     Occupant {
+        container: executor.container_id.value.clone(),
         used: usage.sandboxes(),
         share_bytes: if is_declared { bytes_of(&usage.resources) } else { 0 },
     }
@@ -189,11 +219,13 @@ fn declared_accounts<'a>(executor: &'a Executor, usage: &'a DiskUsage) -> Vec<Ac
         }
     }
     if has_sized_task && !shares_sandbox {
+        // What an ended task, such as an init step, has written to the shared sandbox stays there.
+        let ended = executor.terminated.values().chain(&executor.completed).flat_map(declared);
         accounts.push(Account {
             subject: describe(executor),
             container: &executor.container_id,
             used: accounts.iter().map(|account| account.used).chain([usage.own]).sum(),
-            resources: usage.resources.clone(),
+            resources: usage.resources.iter().cloned().chain(ended).collect(),
         });
     }
     accounts

@@ -34,6 +34,13 @@ impl InheritedVolumes {
         self.0.len() > known
     }
 
+    /// Inherits a volume that an earlier release has used, for example during a rollback. Returns whether that is new.
+    pub fn adopt(&mut self, workload: &Workload, volume: &Resource) -> bool {
+        let Some(size) = size_of(volume).filter(|_| !self.contains(volume)) else { return false };
+        let source = sources(workload).find(|(_, resources)| sizes(resources).contains(&size));
+        source.is_some_and(|(source, _)| self.0.entry(source).or_default().insert(size))
+    }
+
     /// Forgets the volumes that were destroyed or resized. Returns whether there are any.
     pub fn forget_changed(&mut self, workload: &Workload) -> bool {
         let mut has_changed = false;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use mesos_api::footprint::Footprint;
 use stout::Time;
 
 /// The time that it takes to measure one file.
@@ -20,7 +21,15 @@ pub fn time_to_count(files: u64) -> Duration {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Pace {
     interval: Duration,
-    latest: BTreeMap<String, (Time, u64)>,
+    latest: BTreeMap<String, Measurement>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+struct Measurement {
+    time: Time,
+    sandboxes: Footprint,
+    /// These include the files of the volumes.
+    files: u64,
 }
 
 impl Pace {
@@ -29,25 +38,33 @@ impl Pace {
         Self { interval, latest: BTreeMap::new() }
     }
 
-    /// Records that a container had this many files.
-    pub fn measured(&mut self, container: String, now: Time, files: u64) {
-        self.latest.insert(container, (now, files));
+    /// Records a measurement, for which `files` were counted.
+    pub fn measured(&mut self, container: String, time: Time, sandboxes: Footprint, files: u64) {
+        self.latest.insert(container, Measurement { time, sandboxes, files });
+    }
+
+    /// Returns what the sandboxes of each container used when they were last measured.
+    pub fn sandboxes(&self) -> BTreeMap<String, Footprint> {
+        self.latest.iter().map(|(container, it)| (container.clone(), it.sandboxes)).collect()
+    }
+
+    /// Returns whether a container under suspicion is due. Its measurements may take a tenth of a core.
+    pub fn is_suspect_due(&self, container: &str, now: Time) -> bool {
+        self.latest.get(container).is_none_or(|it| now >= it.time + time_to_count(it.files) * 10)
     }
 
     /// Returns those of the live containers that are due, and forgets all others.
     ///
     /// A container's wait grows with the square root of its files. That keeps to the total, and one container with
     /// millions of files hardly delays the small ones.
-    pub fn due(&mut self, live: BTreeSet<String>, now: Time) -> Vec<String> {
+    pub fn due(&mut self, live: &BTreeSet<String>, now: Time) -> Vec<String> {
         self.latest.retain(|container, _| live.contains(container));
-        let weight = |files: u64| (files as f64).sqrt();
-        let total: f64 = self.latest.values().map(|(_, files)| weight(*files)).sum();
-        let is_due = |container: &String| {
-            self.latest.get(container).is_none_or(|(time, files)| {
-                now >= *time + FILE_COST.mul_f64(REST * weight(*files) * total).max(self.interval)
-            })
-        };
-        live.into_iter().filter(is_due).collect()
+        let weight = |it: &Measurement| (it.files as f64).sqrt();
+        let total: f64 = self.latest.values().map(weight).sum();
+        let wait = |it: &Measurement| FILE_COST.mul_f64(REST * weight(it) * total).max(self.interval);
+        let is_due =
+            |container: &&String| self.latest.get(*container).is_none_or(|it| now >= it.time + wait(it));
+        live.iter().filter(is_due).cloned().collect()
     }
 }
 
@@ -64,11 +81,11 @@ mod tests {
         let live: BTreeSet<String> = (0..files.len()).map(|index| index.to_string()).collect();
         for tick in 0..DAY.as_secs() / INTERVAL.as_secs() {
             let now = Time::EPOCH + INTERVAL * tick as u32;
-            for container in pace.due(live.clone(), now) {
+            for container in pace.due(&live, now) {
                 let index: usize = container.parse().unwrap();
                 counts[index] += 1;
                 spent += time_to_count(files[index]);
-                pace.measured(container, now, files[index]);
+                pace.measured(container, now, Footprint::default(), files[index]);
             }
         }
         (counts, spent.div_duration_f64(DAY))

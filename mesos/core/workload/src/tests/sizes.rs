@@ -103,15 +103,25 @@ fn member_of_a_group_is_measured_by_itself() {
 
 #[test]
 fn overfull_volume_stops_only_a_task_that_adds_to_it() {
-    let (mut sizes, user) = (Sizes::new(Enforcement::Declared), ContainerId::from("c"));
-    let mut judge = |megabytes| {
+    let mut sizes = Sizes::new(Enforcement::Declared);
+    let is_stopped = |(user, megabytes): (&str, u64)| {
         let volume = VolumeUsage { resource: volume("v", 16), directory: "/v".into(), used: used(megabytes) };
         let usage = DiskUsage { volumes: vec![volume], ..DiskUsage::default() };
-        sizes.judge(&user, None, &usage, &InheritedVolumes::default()).pop().map(|excess| excess.verdict)
+        let excess = sizes.judge(&user.into(), None, &usage, &InheritedVolumes::default()).pop();
+        excess.map(|excess| excess.verdict == Verdict::Stop(user.into()))
     };
-    let (stop, stays) = (Some(Verdict::Stop(user.clone())), Some(Verdict::NotGrowing));
-    let expected = [None, stop.clone(), stays.clone(), stays, stop.clone(), None, stop];
-    assert_eq!([16, 30, 30, 20, 21, 1, 17].map(&mut judge), expected);
+    let history = [("a", 16), ("a", 30), ("b", 31), ("b", 20), ("b", 21), ("c", 1), ("c", 17)];
+    let expected = [None, Some(true), Some(false), Some(false), Some(true), None, Some(true)];
+    assert_eq!(history.map(is_stopped), expected);
+}
+
+#[test]
+fn size_of_an_ended_task_still_counts_for_the_shared_sandbox() {
+    let mut executor = executor(true, &[("init", 200), ("main", 10)]);
+    let init = executor.launched.remove("init").unwrap();
+    executor.completed.push_back(init);
+    assert_eq!(verdicts(Enforcement::Declared, &executor, &sandbox(110, 310)), []);
+    assert_eq!(verdicts(Enforcement::Declared, &executor, &sandbox(110, 311)).len(), 1);
 }
 
 #[test]
@@ -127,4 +137,7 @@ fn volume_is_inherited_until_its_size_changes() {
     assert!(inherited.forget_changed(&world.workload));
     let volumes = [volume("old", 16), volume("resized", 16), volume("resized", 32), volume("new", 16)];
     assert_eq!(volumes.map(|volume| inherited.contains(&volume)), [true, false, false, false]);
+
+    assert!(inherited.adopt(&world.workload, &volume("new", 16)));
+    assert!(inherited.contains(&volume("new", 16)) && !inherited.forget_changed(&world.workload));
 }
