@@ -148,13 +148,12 @@ pub(crate) mod tests {
     use tracing_subscriber::layer::SubscriberExt;
 
     use super::*;
-    use crate::logging::file::LogFile;
 
     /// Runs `work` and returns its log output.
     pub(crate) fn logged(json: bool, work: impl FnOnce()) -> String {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("log");
-        let layer = layer(json, false, LogFile::open(path.clone()).unwrap());
+        let layer = layer(json, false, std::fs::File::create(&path).unwrap());
         tracing::subscriber::with_default(tracing_subscriber::registry().with(layer), work);
         std::fs::read_to_string(path).unwrap()
     }
@@ -175,7 +174,7 @@ pub(crate) mod tests {
     fn journal_format_has_a_priority_and_no_timestamp() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("log");
-        let layer = journal_layer(LogFile::open(path.clone()).unwrap());
+        let layer = journal_layer(std::fs::File::create(&path).unwrap());
         tracing::subscriber::with_default(tracing_subscriber::registry().with(layer), emit);
         let log = std::fs::read_to_string(path).unwrap();
         assert!(log.starts_with("<4> WARN here: of a\\n"), "{log}");
