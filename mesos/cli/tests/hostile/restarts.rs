@@ -36,7 +36,8 @@ fn task_survives_a_second_agent_an_address_change_and_an_empty_checkpoint() {
     cluster.configure_agent(0, &["--ip=127.0.0.2"]);
     cluster.restart_agent(0);
     assert_rejected(&mut cluster, 0, "IP address changed from 127.0.0.1 to 127.0.0.2");
-    cluster.configure_agent(0, &["--ip=127.0.0.1"]);
+    // By default, the agent sets aside the record of a framework that runs nothing.
+    cluster.configure_agent(0, &["--ip=127.0.0.1", "--strict"]);
 
     let meta = cluster.scratch.path().join("agent-0/meta/slaves/latest");
     let empty = meta.join("frameworks/other/framework.info");
