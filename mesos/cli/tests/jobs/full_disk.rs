@@ -89,6 +89,13 @@ fn volume_that_is_too_small_grows_with_its_job_file() {
     };
     shell.output(&apply("2MB", "touch data/rows"));
     shell.output(&apply("8MB", "test -e data/rows && head -c 5000000 /dev/zero >data/rows"));
-    assert!(shell.output("volumes list").contains("8MB"));
-    shell.fails(&apply("2MB", "true"), "cannot shrink");
+    assert!(shell.output("volumes list").contains("8 MB"));
+    shell.fails(&apply("1MB", "true"), "cannot shrink");
+
+    let job = format!("db --server 127.0.0.1:{port}");
+    let task = running(&shell, &job, "task_id");
+    shell.output(&format!("{} --detach", apply("900GB", "true")));
+    until("the reason", || shell.output(&format!("job status {job}")).find("not enough disk"));
+    assert_eq!(running(&shell, &job, "task_id"), task);
+    shell.output(&format!("job rollback {job}"));
 }

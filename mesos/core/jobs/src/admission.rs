@@ -8,11 +8,12 @@ mod owners;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use mesos_job_api::spec::{Edition, INSTANCES_MAX, ImageUser, Kind, Problem, Source, Spec, Volume};
+use mesos_job_api::spec::{Edition, INSTANCES_MAX, ImageUser, Kind, Problem, Spec, Volume};
 use mesos_job_api::view::Plan;
 use mesos_job_api::{Change, Volumes};
 
 use crate::error::{Error, require};
+use crate::fit::local_size;
 use crate::header::Goal;
 use crate::instance::InheritedVolumes;
 use crate::job::Job;
@@ -243,8 +244,10 @@ impl Scheduler {
             };
         }
         if !job.header.is_purged {
+            // The size of an earlier version stays allowed, so that a rollback works. The volume keeps its own.
             let is_kept = |volume: &Volume| {
-                successor(volume).is_none_or(|after| size(after) >= size(volume) && old.role == new.role)
+                let sizes = job.header.versions().filter_map(|version| local_size(&version.spec, volume));
+                local_size(new, volume).is_none_or(|after| Some(after) >= sizes.min() && old.role == new.role)
             };
             require(
                 old.local_volumes().all(is_kept),
@@ -347,11 +350,4 @@ fn volume_change(id: &str) -> Error {
         "volumes: the instances would start without their data in volume '{id}'; to keep the data under another \
          path, set id = \"{id}\" in the job file; to start without it, use --change-volumes"
     ))
-}
-
-fn size(volume: &Volume) -> Option<u32> {
-    match volume.source {
-        Source::Local { size, .. } => Some(size.0),
-        Source::Named { .. } | Source::HostPath { .. } | Source::Temporary => None,
-    }
 }

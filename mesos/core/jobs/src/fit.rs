@@ -81,6 +81,8 @@ pub(crate) struct Request<'a> {
     pub(crate) room: Option<&'a Room>,
     /// The ports that are kept for others.
     pub(crate) held_ports: Option<&'a BTreeSet<u16>>,
+    /// The definition of the task that it replaces, whose volumes may have to grow.
+    pub(crate) replaced: Option<&'a Spec>,
 }
 
 impl<'a> Request<'a> {
@@ -94,6 +96,7 @@ impl<'a> Request<'a> {
             principal: None,
             room: None,
             held_ports: None,
+            replaced: None,
         }
     }
 }
@@ -184,6 +187,10 @@ impl Available {
             let id = volume.persistence_id(&request.spec.name, request.index);
             if !held_volumes.contains(&id) {
                 claim.add_volume(&mut left, volume, id, request)?;
+            } else if let Some(before) = request.replaced.and_then(|spec| local_size(spec, volume))
+                && let Some(after) = local_size(request.spec, volume).filter(|after| *after > before)
+            {
+                claim.add_disk(&mut left, megabytes(Size(after - before)), request)?;
             }
         }
         claim.shares.task.extend(take_requests(&mut left, &request.spec.resources)?);
@@ -196,6 +203,14 @@ impl Available {
         claim.add_ports(&mut left, request)?;
         self.0 = left;
         Ok(claim)
+    }
+}
+
+/// Returns the megabytes that a definition gives the local volume with the same ID.
+pub(crate) fn local_size(spec: &Spec, volume: &Volume) -> Option<u32> {
+    match spec.local_volumes().find(|other| other.local_id() == volume.local_id())?.source {
+        Source::Local { size, .. } => Some(size.0),
+        Source::Named { .. } | Source::HostPath { .. } | Source::Temporary => None,
     }
 }
 

@@ -283,6 +283,7 @@ impl Job {
         let request = Request {
             used: self.pin(key.index).map(|pin| &pin.used),
             room: self.instances.get(key).and_then(|instance| instance.room.as_deref()),
+            replaced: self.header.spec_of(task.revision).map(|spec| &**spec),
             ..Request::new(spec, key.index)
         };
         let Some(position) = position else {
