@@ -1,7 +1,8 @@
 //! Measures containers, and stops those that exceed a declared size.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
 use libprocess::{Context, Future, FutureError, Time};
 use mesos_api::ext::v1::agent_condition::Kind;
@@ -10,7 +11,7 @@ use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{ContainerId, Resource};
 use mesos_containerizer_api::Termination;
 use mesos_workload::pressure::Baseline;
-use mesos_workload::sizes::Verdict;
+use mesos_workload::sizes::{Excess, Verdict};
 use tracing::warn;
 
 use super::Watcher;
@@ -71,11 +72,26 @@ impl Watcher {
         let Some(usage) = self.patiently(self.containerizer.measure_disk(&id)).await else { return Ok(None) };
         let measured = usage.clone();
         let stops = self.agent.ask(move |agent, cx| agent.judge_sizes(cx, &id, &measured)).await?;
-        let is_unharmed = stops.is_empty();
-        for (container, message, resources) in stops {
-            self.stop(&container, message, resources).await;
+        let mut is_unharmed = true;
+        for excess in stops {
+            let container = match (&excess.verdict, &excess.volume) {
+                (Verdict::Stop(container), _) => container,
+                (Verdict::StopIfWritten(user), Some(volume)) if self.has_written(user, volume).await? => user,
+                _ => continue,
+            };
+            is_unharmed = false;
+            self.stop(container, excess.message(), excess.resources.clone()).await;
         }
         Ok(is_unharmed.then_some(usage))
+    }
+
+    /// Returns whether a file in a volume has changed since this agent began to run the container.
+    async fn has_written(&self, user: &ContainerId, volume: &Path) -> Result<bool, FutureError> {
+        let Some(container) = self.containerizer.container(user).await? else { return Ok(false) };
+        let since = SystemTime::now() - container.states.iter().map(|(_, spent)| *spent).sum::<Duration>();
+        let volume = volume.to_owned();
+        let found = self.agent.node().run_blocking(move || Some(has_file_newer_than(volume, since)));
+        Ok(self.patiently(found).await.unwrap_or(false))
     }
 
     pub(super) async fn stop(&self, container: &ContainerId, message: String, resources: Vec<Resource>) {
@@ -120,24 +136,18 @@ impl AgentProcess {
         Some(containers.filter(|container| self.disks.pace.is_suspect_due(container, now)).collect())
     }
 
-    /// Returns the containers to stop, each with the message and the exceeded resources.
-    fn judge_sizes(
-        &mut self,
-        cx: &mut Context<Self>,
-        id: &ContainerId,
-        usage: &DiskUsage,
-    ) -> Vec<(ContainerId, String, Vec<Resource>)> {
+    /// Reports what is too large and keeps running, and returns the rest.
+    fn judge_sizes(&mut self, cx: &mut Context<Self>, id: &ContainerId, usage: &DiskUsage) -> Vec<Excess> {
         let files = usage.sandboxes().inodes + usage.volumes.iter().map(|it| it.used.inodes).sum::<u64>();
         self.disks.pace.measured(id.value.clone(), cx.now(), usage.sandboxes(), files);
         self.inherit_volumes_of(cx, usage);
         let executor = self.workload.executor_in(&id.value).map(|(_, executor)| executor);
         let (mut stops, mut tolerated) = (Vec::new(), Vec::new());
         for excess in self.disks.sizes.judge(id, executor, usage, &self.disks.inheritance.volumes) {
-            let message = excess.message();
             match excess.verdict {
-                Verdict::Stop(container) => stops.push((container, message, excess.resources)),
+                Verdict::Stop(_) | Verdict::StopIfWritten(_) => stops.push(excess),
                 Verdict::Inherited | Verdict::NotGrowing => {
-                    tolerated.push(Finding { subject: excess.subject, message });
+                    tolerated.push(Finding { message: excess.message(), subject: excess.subject });
                 }
             }
         }
@@ -151,4 +161,19 @@ impl AgentProcess {
         let findings = self.disks.tolerated.values().flatten().cloned().collect();
         self.report(cx, "sizes", Kind::Oversize, findings);
     }
+}
+
+/// Blocks. Links are not followed, and a deletion changes no file.
+fn has_file_newer_than(directory: PathBuf, time: SystemTime) -> bool {
+    let mut waiting = vec![directory];
+    while let Some(directory) = waiting.pop() {
+        for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
+            match entry.metadata() {
+                Ok(metadata) if metadata.is_dir() => waiting.push(entry.path()),
+                Ok(metadata) if metadata.modified().is_ok_and(|modified| modified > time) => return true,
+                _ => {}
+            }
+        }
+    }
+    false
 }

@@ -4,13 +4,13 @@ use std::fs;
 
 use mesos_testing::SmallDisk;
 
-use crate::harness::{Cluster, Framework, Scratch, Shell, command_task, framework_info, until};
+use crate::harness::{Cluster, Framework, Scratch, Shell, command_task, finish, framework_info, until};
 
 const OFTEN: &str = "--container_disk_watch_interval=100ms";
 
 #[test]
 fn declared_sizes_of_tasks_and_volumes_are_enforced() {
-    let cluster = Cluster::separate(1, &[], &[OFTEN, "--local_volumes"]);
+    let mut cluster = Cluster::separate(1, &[], &[OFTEN, "--local_volumes"]);
     let shell = Shell::of(&cluster);
     let writes = |path: &str| format!("'head -c 3000000 /dev/zero >{path}; exec sleep 600'");
     shell.fails(&format!("run --resources disk:2 {}", writes("file")), "exceeds quota (2MB)");
@@ -20,6 +20,16 @@ fn declared_sizes_of_tasks_and_volumes_are_enforced() {
         &format!("run --volume orders:data {}", writes("data/rows")),
         "of volume 'orders' exceeds quota",
     );
+
+    // The new agent has not seen the volume grow.
+    cluster.agent_daemon(0).kill();
+    cluster.restart_agent(0);
+    until("the volume", || {
+        finish(&mut Shell::of(&cluster).command("run --volume orders:data true"))
+            .code
+            .filter(|code| *code == 0)
+    });
+    let shell = Shell::of(&cluster);
     assert_eq!(shell.output("run --volume orders:data 'sleep 1; rm data/rows; echo cleaned'"), "cleaned\n");
 }
 

@@ -15,6 +15,9 @@ pub use pace::{Pace, time_to_count};
 use crate::Executor;
 use crate::pressure::Occupant;
 
+/// The least growth of an overfull volume that counts. Writeback adds blocks late, and readers write lock files.
+const GROWTH_MIN: u64 = 1 << 20;
+
 /// Which containers are stopped for exceeding a size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Enforcement {
@@ -46,6 +49,8 @@ pub struct Excess {
 pub enum Verdict {
     /// Destroy this container.
     Stop(ContainerId),
+    /// Destroy this container if it has written to the volume. It has not been measured with the volume before.
+    StopIfWritten(ContainerId),
     /// Only report it, because it is from an earlier release.
     Inherited,
     /// Only report it, because the volume has not grown. A task can thus make room in it.
@@ -78,7 +83,7 @@ pub fn megabytes(bytes: u64) -> String {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Sizes {
     enforcement: Enforcement,
-    /// The enforced volumes that are too large, with the latest size that was measured for each of their users.
+    /// The enforced volumes that are too large, with the least size that was measured for each of their users.
     overfull: BTreeMap<PathBuf, BTreeMap<String, u64>>,
 }
 
@@ -154,11 +159,16 @@ impl Sizes {
             Verdict::Inherited
         } else {
             let users = self.overfull.entry(volume.directory.clone()).or_default();
-            match users.insert(user.value.clone(), used_bytes) {
-                // A stopped user may have written more after its last measurement.
-                None if is_known => Verdict::NotGrowing,
-                Some(earlier) if used_bytes <= earlier => Verdict::NotGrowing,
-                _ => Verdict::Stop(user.clone()),
+            match users.get_mut(&user.value) {
+                Some(least) if used_bytes > *least + GROWTH_MIN => Verdict::Stop(user.clone()),
+                Some(least) => {
+                    *least = used_bytes.min(*least);
+                    Verdict::NotGrowing
+                }
+                None => {
+                    users.insert(user.value.clone(), used_bytes);
+                    if is_known { Verdict::NotGrowing } else { Verdict::StopIfWritten(user.clone()) }
+                }
             }
         };
         let id = volume.resource.disk.as_ref()?.persistence.as_ref().map_or("", |it| &it.id);

@@ -104,15 +104,23 @@ fn member_of_a_group_is_measured_by_itself() {
 #[test]
 fn overfull_volume_stops_only_a_task_that_adds_to_it() {
     let mut sizes = Sizes::new(Enforcement::Declared);
-    let is_stopped = |(user, megabytes): (&str, u64)| {
+    let (stop, stays) = (|user: &str| Verdict::Stop(user.into()), Verdict::NotGrowing);
+    let if_written = |user: &str| Verdict::StopIfWritten(user.into());
+    for (user, megabytes, expected) in [
+        ("a", 16, None),
+        ("a", 30, Some(if_written("a"))),
+        ("b", 35, Some(stays.clone())),
+        ("b", 20, Some(stays.clone())),
+        ("b", 21, Some(stays)),
+        ("b", 22, Some(stop("b"))),
+        ("c", 1, None),
+        ("c", 17, Some(if_written("c"))),
+    ] {
         let volume = VolumeUsage { resource: volume("v", 16), directory: "/v".into(), used: used(megabytes) };
         let usage = DiskUsage { volumes: vec![volume], ..DiskUsage::default() };
         let excess = sizes.judge(&user.into(), None, &usage, &InheritedVolumes::default()).pop();
-        excess.map(|excess| excess.verdict == Verdict::Stop(user.into()))
-    };
-    let history = [("a", 16), ("a", 30), ("b", 31), ("b", 20), ("b", 21), ("c", 1), ("c", 17)];
-    let expected = [None, Some(true), Some(false), Some(false), Some(true), None, Some(true)];
-    assert_eq!(history.map(is_stopped), expected);
+        assert_eq!(excess.map(|excess| excess.verdict), expected, "{user} with {megabytes}");
+    }
 }
 
 #[test]
