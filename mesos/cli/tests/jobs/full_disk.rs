@@ -89,7 +89,7 @@ fn volume_that_is_too_small_grows_with_its_job_file() {
     };
     shell.output(&apply("2MB", "touch data/rows"));
     shell.output(&apply("8MB", "test -e data/rows && head -c 5000000 /dev/zero >data/rows"));
-    assert!(shell.output("volumes list").contains("8 MB"));
+    assert!(shell.output("volumes list").contains("8.0 MB"));
     shell.fails(&apply("1MB", "true"), "cannot shrink");
 
     let job = format!("db --server 127.0.0.1:{port}");
