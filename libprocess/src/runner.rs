@@ -257,7 +257,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
             // This replaces any earlier failure, whose destructor may itself panic.
             let _ = panic::catch(|| cx.panicked(panic.text()));
         }
-        // Whoever learns of the end from `finalize` must already find its cause.
+        // Record the failure first, because `finalize` may notify code that looks it up.
         note_failure::<P>(cell, cx.exit());
         if finalizes && !cell.node.is_abandoned() {
             let finalized = panic::catch(|| process.finalize(cx));

@@ -43,7 +43,8 @@ pub fn keep(node: &Node, reserve: Reserve) {
                 (true, false) => info!(%directory, "the disk has room again"),
                 _ => {}
             }
-            (was_in_use, last_error) = (is_in_use, refilled.err().map(|error| error.kind()));
+            was_in_use = is_in_use;
+            last_error = refilled.err().map(|error| error.kind());
             if own.clock().sleep(REFILL_INTERVAL).await.is_err() {
                 return;
             }

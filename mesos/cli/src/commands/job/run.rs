@@ -44,7 +44,7 @@ pub(super) async fn run(job: &Waited<Named>, given: Vec<(String, String)>) -> Re
     report(&client, job, number, response.id, time).await
 }
 
-/// Returns the status of the job that had this rollout. A later job of its name numbers its runs anew.
+/// Returns the status of the job that had this rollout. A later job of its name restarts the run numbers.
 async fn status_of(client: &Client, name: &str, rollout: u64) -> Result<Status> {
     let status = client.status(name).await?;
     ensure!(status.purged_rollouts < rollout, "job {name} was purged, so the result of the run is unknown");

@@ -3,7 +3,7 @@
 //! This applies only to the bundled executors. A custom executor may ignore a kill, and has its own idea of a
 //! grace period.
 //!
-//! Deadlines are not checkpointed. The master repeats its kills when the agent reregisters, which sets them anew.
+//! Deadlines are not checkpointed. The master repeats its kills when the agent reregisters, which sets them again.
 
 use std::time::Duration;
 
