@@ -15,7 +15,6 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use bars::Limit;
-use ours::Threads;
 
 const ROUNDS: usize = 9;
 const WARM_UP: u64 = 500;
@@ -24,9 +23,8 @@ const ASKS: u64 = 5_000;
 const HYPER: &str = "hyper";
 const OURS: &str = "libprocess";
 const ROUTED: &str = "routed";
-const IN_TWO_PROCESSES: [&str; 5] = [HYPER, OURS, "libprocess, default threads", "kameo", "ractor"];
-const IN_ONE_PROCESS: [&str; 5] =
-    [HYPER, OURS, "libprocess, default threads", ROUTED, "routed, default threads"];
+const IN_TWO_PROCESSES: [&str; 4] = [HYPER, OURS, "kameo", "ractor"];
+const IN_ONE_PROCESS: [&str; 3] = [HYPER, OURS, ROUTED];
 
 #[derive(Clone, Copy)]
 enum Cores {
@@ -40,7 +38,7 @@ async fn serve(name: &str) -> String {
         HYPER => bare_hyper::serve().await,
         "kameo" => with_kameo::serve().await,
         "ractor" => with_ractor::serve().await,
-        _ => ours::serve(Threads::of(name)).await,
+        _ => ours::serve().await,
     }
 }
 
@@ -50,7 +48,7 @@ async fn measure(name: &str, server: &str) -> f64 {
         HYPER => bare_hyper::measure(server).await,
         "kameo" => with_kameo::measure(server).await,
         "ractor" => with_ractor::measure(server).await,
-        _ => ours::measure(Threads::of(name), server).await,
+        _ => ours::measure(server).await,
     }
 }
 
@@ -73,9 +71,7 @@ fn child(arguments: Vec<String>) {
         match &arguments[..] {
             [role, name] if role == "serve" => serve(name).await,
             [_, name, server] => measure(name, server).await.to_string(),
-            [_, name] if name.starts_with(ROUTED) => {
-                ours::measure_routed(Threads::of(name)).await.to_string()
-            }
+            [_, name] if name == ROUTED => ours::measure_routed().await.to_string(),
             [_, name] => measure(name, &serve(name).await).await.to_string(),
             _ => panic!("this benchmark takes no arguments"),
         }
@@ -107,9 +103,13 @@ fn with_child<T>(cores: Cores, arguments: &[&str], then: impl FnOnce(&str) -> T)
 }
 
 /// Prints the median of each competitor, and returns a function that looks it up.
-fn compare(title: &str, names: [&'static str; 5], sample: impl Fn(&str) -> f64) -> impl Fn(&str) -> f64 {
+fn compare<const N: usize>(
+    title: &str,
+    names: [&'static str; N],
+    sample: impl Fn(&str) -> f64,
+) -> impl Fn(&str) -> f64 {
     let rounds: Vec<_> = (0..ROUNDS).map(|_| names.map(&sample)).collect();
-    let medians: [f64; 5] =
+    let medians: [f64; N] =
         std::array::from_fn(|index| bars::median(rounds.iter().map(|round| round[index])));
     println!("\n{title:<30}{:>8}{:>14}", "us", "times hyper");
     for (name, median) in names.iter().zip(medians) {

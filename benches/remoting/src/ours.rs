@@ -1,4 +1,4 @@
-//! libprocess, with and without a cluster.
+//! libprocess with its default settings, with and without a cluster.
 
 use std::time::Duration;
 
@@ -8,24 +8,8 @@ use libprocess_cluster::store::MemoryStore;
 use libprocess_cluster::{Cluster, Keys};
 use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Copy)]
-pub(crate) enum Threads {
-    Callers,
-    Dedicated,
-}
-
-impl Threads {
-    pub(crate) fn of(name: &str) -> Self {
-        if name.ends_with("default threads") { Self::Dedicated } else { Self::Callers }
-    }
-
-    async fn node(self) -> Node {
-        let builder = match self {
-            Self::Callers => Node::builder().run_on_caller_thread(),
-            Self::Dedicated => Node::builder(),
-        };
-        builder.duplex().start().await.expect("failed to start a node")
-    }
+async fn node() -> Node {
+    Node::builder().start().await.expect("failed to start a node")
 }
 
 #[derive(Serialize, Deserialize)]
@@ -48,30 +32,30 @@ impl Process for Counter {
     }
 }
 
-pub(crate) async fn serve(threads: Threads) -> String {
-    threads.node().await.spawn(Counter(0)).upid().to_string()
+pub(crate) async fn serve() -> String {
+    node().await.spawn(Counter(0)).upid().to_string()
 }
 
-pub(crate) async fn measure(threads: Threads, server: &str) -> f64 {
-    let counter = RemotePid::parse(&threads.node().await, server).expect("an invalid address");
+pub(crate) async fn measure(server: &str) -> f64 {
+    let counter = RemotePid::parse(&node().await, server).expect("an invalid address");
     crate::time(async move || counter.ask(&Bump).await.expect("no reply")).await
 }
 
 /// Starts a member, and returns the handle of a client.
-async fn cluster(threads: Threads, store: &MemoryStore, ttl: Duration) -> Keys {
+async fn cluster(store: &MemoryStore, ttl: Duration) -> Keys {
     let builder = || Cluster::builder().store(store.clone()).lease_ttl(ttl);
-    let member = builder().spawn(&threads.node().await).expect("failed to start the member");
+    let member = builder().spawn(&node().await).expect("failed to start the member");
     member
         .keyed("counters", Duration::from_secs(60), |_| Counter(0))
         .expect("failed to register the counters");
     member.join().await.expect("failed to join");
-    let client = builder().client_only().spawn(&threads.node().await).expect("failed to start the client");
+    let client = builder().client_only().spawn(&node().await).expect("failed to start the client");
     client.join().await.expect("failed to join");
     client.keys("counters")
 }
 
-pub(crate) async fn measure_routed(threads: Threads) -> f64 {
-    let counter = cluster(threads, &MemoryStore::new(), Duration::from_secs(10)).await.get("counter-1");
+pub(crate) async fn measure_routed() -> f64 {
+    let counter = cluster(&MemoryStore::new(), Duration::from_secs(10)).await.get("counter-1");
     crate::time(async move || counter.ask(&Bump).await.expect("no reply")).await
 }
 
@@ -81,7 +65,7 @@ pub(crate) async fn growth_of_store_load() -> f64 {
     let mut operations = Vec::new();
     for keys in [1, 50_000] {
         let store = MemoryStore::new();
-        let counters = cluster(Threads::Callers, &store, Duration::from_secs(1)).await;
+        let counters = cluster(&store, Duration::from_secs(1)).await;
         let before = store.operations();
         let asking = async {
             for key in (0..keys).cycle() {
