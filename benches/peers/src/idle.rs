@@ -8,13 +8,15 @@ use std::process::ExitCode;
 use bars::Limit;
 
 use crate::bare::Tokio;
+use crate::child::Program;
 use crate::library::{Gate, Library, Worker};
 use crate::ours::Libprocess;
 use crate::peers::actix::Actix;
 use crate::peers::kameo::Kameo;
 use crate::peers::ractor::Ractor;
 use crate::peers::xtra::Xtra;
-use crate::{Plan, child, counting_allocator, local, work};
+use crate::report::{BASELINE, CRATE_RATIO_MAX, OURS, baseline_bar};
+use crate::{Plan, counting_allocator, local, work};
 
 const ACTORS: usize = 20_000;
 /// Actors spawned before the measurement, to exclude one-time allocations.
@@ -23,8 +25,6 @@ const ACTORS_BEFORE: usize = 1000;
 const BYTES_MAX: f64 = 375.0;
 
 type Measure = fn() -> f64;
-
-const OURS: &str = "libprocess";
 
 const COMPETITORS: [(&str, Measure); 6] = [
     ("tokio", bytes::<Tokio>),
@@ -43,7 +43,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     let mut ours = f64::NAN;
     let mut crates = f64::NAN;
     for (name, _) in COMPETITORS {
-        let bytes = child::figures(&["--idle", name])[0];
+        let bytes = Program::current().figures(&["--idle", name])[0];
         println!("{name:12}{bytes:>14.0}");
         match name {
             OURS => ours = bytes,
@@ -51,10 +51,16 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
             _ => crates = crates.min(bytes),
         }
     }
-    vec![
+    let mut bars = vec![
         Limit::AtMost(BYTES_MAX).bar("actors/idle_bytes", ours),
-        Limit::AtMost(crate::report::CRATE_RATIO_MAX).bar("actors/idle_bytes/ahead", ours / crates),
-    ]
+        Limit::AtMost(CRATE_RATIO_MAX).bar("actors/idle_bytes/ahead", ours / crates),
+    ];
+    if let Some(baseline) = &plan.baseline {
+        let bytes = baseline.figures(&["--idle", OURS])[0];
+        println!("{BASELINE:12}{bytes:>14.0}");
+        bars.push(baseline_bar("idle_bytes", ours / bytes));
+    }
+    bars
 }
 
 /// Prints the result for one library.

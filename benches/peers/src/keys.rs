@@ -7,7 +7,9 @@ use bars::Limit;
 use libprocess::keyed::Keyed;
 use libprocess::{Address, Node, Process};
 
-use crate::{Plan, child, counting_allocator};
+use crate::child::Program;
+use crate::report::baseline_bar;
+use crate::{Plan, counting_allocator};
 
 const KEYS: u64 = 1_000_000;
 const ACTIVE_MAX: usize = 10_000;
@@ -24,12 +26,18 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     if !plan.wants("keyed_bytes") || plan.quick {
         return Vec::new();
     }
-    let figures = child::figures(&["--keys"]);
+    let figures = Program::current().figures(&["--keys"]);
     let (early, overall) = (figures[0], figures[1]);
     println!(
         "\nPeak bytes with {ACTIVE_MAX} active keys: {early:.0} for a tenth of {KEYS} keys, {overall:.0} for all"
     );
-    vec![Limit::AtMost(GROWTH_MAX).bar("actors/keyed_bytes/growth", overall / early)]
+    let mut bars = vec![Limit::AtMost(GROWTH_MAX).bar("actors/keyed_bytes/growth", overall / early)];
+    if let Some(baseline) = &plan.baseline {
+        let bytes = baseline.figures(&["--keys"])[1];
+        println!("The baseline needs {bytes:.0} for all");
+        bars.push(baseline_bar("keyed_bytes", overall / bytes));
+    }
+    bars
 }
 
 /// Prints the peak after a tenth of the keys, and after all of them.
@@ -41,7 +49,7 @@ pub(crate) fn child() -> ExitCode {
 }
 
 async fn visit_keys() -> (isize, isize) {
-    let node = Node::builder().local_only().start().await.expect("the node starts");
+    let node = Node::builder().start().await.expect("the node starts");
     let keyed =
         Keyed::builder(Duration::from_secs(3600), |_: &u64| Visits(0)).max_active(ACTIVE_MAX).spawn(&node);
     let (mut early, mut overall) = (0, 0);

@@ -7,18 +7,23 @@ use std::time::Duration;
 use tokio::runtime::{Builder, Handle, Runtime};
 
 use crate::bare::Tokio;
+use crate::child::Program;
 use crate::library::Library;
 use crate::measure::Sample;
-use crate::ours::{Libprocess, LibprocessByDefault};
+use crate::ours::Libprocess;
 use crate::peers::actix::Actix;
 use crate::peers::kameo::Kameo;
 use crate::peers::ractor::Ractor;
 use crate::peers::xtra::Xtra;
-use crate::report::{Figure, Results, Role, Row};
-use crate::{Plan, call, child, work};
+use crate::report::{BASELINE, Figure, OURS, Results, Role, Row};
+use crate::{Plan, call, work};
 
 /// Far longer than any sample takes; exceeding it indicates a hang.
 const SAMPLE_WAIT_MAX: Duration = Duration::from_secs(120);
+
+/// The limits for an ask from a tokio task against the fastest crate, with a synchronous and an async handler.
+const SYNC_RATIO_MAX: f64 = 0.8;
+const ASYNC_RATIO_MAX: f64 = 1.0;
 
 #[derive(Clone, Copy)]
 enum Work {
@@ -43,17 +48,25 @@ const ROWS: [(Row, Work, u64); 18] = [
     (Row::new("ask_1", Figure::Wall), Work::Ask { clients: 1 }, 100_000),
     (Row::new("ask_100", Figure::Wall), Work::Ask { clients: 100 }, 300_000),
     (
-        Row::new("tokio_ask_1", Figure::Wall).limited_by_tokio(),
+        Row::new("tokio_ask_1", Figure::Wall).at_most(SYNC_RATIO_MAX).limited_by_tokio(),
         Work::TokioAsk { clients: 1, awaits: false },
         100_000,
     ),
     (
-        Row::new("tokio_ask_100", Figure::Wall).limited_by_tokio(),
+        Row::new("tokio_ask_100", Figure::Wall).at_most(SYNC_RATIO_MAX).limited_by_tokio(),
         Work::TokioAsk { clients: 100, awaits: false },
         300_000,
     ),
-    (Row::new("async_1", Figure::Wall), Work::TokioAsk { clients: 1, awaits: true }, 50_000),
-    (Row::new("async_100", Figure::Wall), Work::TokioAsk { clients: 100, awaits: true }, 300_000),
+    (
+        Row::new("async_1", Figure::Wall).at_most(ASYNC_RATIO_MAX),
+        Work::TokioAsk { clients: 1, awaits: true },
+        50_000,
+    ),
+    (
+        Row::new("async_100", Figure::Wall).at_most(ASYNC_RATIO_MAX),
+        Work::TokioAsk { clients: 100, awaits: true },
+        300_000,
+    ),
     (Row::new("remote_ask", Figure::Wall), Work::RemoteAsk, 10_000),
     (Row::new("ping_pong", Figure::Wall), Work::PingPong, 500_000),
     (Row::new("two_pairs", Figure::Wall), Work::Pairs, 1_000_000),
@@ -68,11 +81,10 @@ const ROWS: [(Row, Work, u64); 18] = [
 
 type Measure = fn(Work, u64) -> Sample;
 
-const COMPETITORS: [(&str, Role, Measure); 9] = [
+const COMPETITORS: [(&str, Role, Measure); 8] = [
     ("call", Role::Floor, call),
-    ("tokio", Role::Baseline, sample::<Tokio>),
-    ("libprocess", Role::Ours, sample::<Libprocess>),
-    ("ours, default", Role::OursByDefault, sample::<LibprocessByDefault>),
+    ("tokio", Role::Tokio, sample::<Tokio>),
+    (OURS, Role::Ours, sample::<Libprocess>),
     ("actix", Role::Crate, sample::<Actix<2>>),
     ("actix (1)", Role::Crate, sample::<Actix<1>>),
     ("ractor", Role::Crate, sample::<Ractor>),
@@ -89,24 +101,33 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     if rows.is_empty() {
         return Vec::new();
     }
-    let roles = COMPETITORS.map(|(name, role, _)| (name, role));
+    let mut roles = Vec::new();
+    for (name, role, _) in COMPETITORS {
+        roles.push((name, role));
+        if role == Role::Ours && plan.baseline.is_some() {
+            roles.push((BASELINE, Role::Baseline));
+        }
+    }
     let mut results = Results::new(&roles, rows.iter().map(|(row, ..)| *row));
-    let rounds = plan.rounds() * ROUNDS_PER_CRATE;
+    let (current, rounds) = (Program::current(), plan.rounds);
     for round in 0..rounds {
         eprintln!("actors: round {} of {rounds}", round + 1);
         for (at, (row, work, count)) in rows.iter().enumerate() {
-            for turn in 0..COMPETITORS.len() {
-                let turn = (turn + round) % COMPETITORS.len();
-                let (name, role, _) = COMPETITORS[turn];
+            for turn in 0..roles.len() {
+                let turn = (turn + round) % roles.len();
+                let (name, role) = roles[turn];
                 let takes_part = match role {
                     Role::Floor => is_call(*work),
                     Role::Crate => round % ROUNDS_PER_CRATE == 0 || results.fastest_crate(at) == Some(turn),
-                    Role::OursByDefault => matches!(work, Work::TokioAsk { .. } | Work::RemoteAsk),
-                    Role::Baseline | Role::Ours => true,
+                    Role::Tokio | Role::Ours | Role::Baseline => true,
+                };
+                let (program, name) = match (role, &plan.baseline) {
+                    (Role::Baseline, Some(baseline)) => (baseline, OURS),
+                    _ => (&current, name),
                 };
                 let sample = takes_part.then(|| {
                     let count = plan.scaled(*count).to_string();
-                    Sample::from_figures(&child::figures(&["--sample", name, row.name, &count]))
+                    Sample::from_figures(&program.figures(&["--sample", name, row.name, &count]))
                 });
                 results.add(at, turn, sample.unwrap_or_default());
             }

@@ -1,7 +1,7 @@
 //! Benchmark of libprocess actors against other actor crates and against plain tokio.
 //!
-//! Run with `cargo bench --bench actors [-- FILTER... | --quick]`. A filter is a substring of a row name,
-//! such as `tell` or `http`.
+//! Run with `cargo bench --bench actors [-- ARGUMENTS]`; `benches/README.md` describes the arguments.
+//! libprocess has its default settings in every row.
 //!
 //! Every library does the same work. [`library::Worker`] holds the actor's state and message handling, and
 //! each row is one generic function in [`work`] that sends the messages and checks the result. A library's
@@ -18,7 +18,9 @@
 //! Each sample runs in its own process. Otherwise the heap state left by one library would skew the next, by
 //! a factor of two when spawning actors.
 
+mod axum_keyed;
 mod bare;
+mod blocking_mix;
 mod call;
 mod child;
 mod counting_allocator;
@@ -30,51 +32,44 @@ mod local;
 mod measure;
 mod ours;
 mod peers;
+mod plan;
 mod remote;
 mod report;
 mod work;
 
 use std::process::ExitCode;
 
-/// The rows that a run measures, and at what scale.
-pub(crate) struct Plan {
-    filters: Vec<String>,
-    pub(crate) quick: bool,
-}
-
-impl Plan {
-    pub(crate) fn wants(&self, row: &str) -> bool {
-        self.filters.is_empty() || self.filters.iter().any(|filter| row.contains(filter.as_str()))
-    }
-
-    pub(crate) fn rounds(&self) -> usize {
-        if self.quick { 1 } else { 3 }
-    }
-
-    /// Returns the operation count `full`, scaled down in a `--quick` run.
-    pub(crate) fn scaled(&self, full: u64) -> u64 {
-        if self.quick { full / 50 } else { full }
-    }
-}
+use plan::Plan;
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    // The benchmark re-executes itself for measurements that need their own process.
-    match arguments.iter().map(String::as_str).collect::<Vec<_>>().as_slice() {
+    let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    // The benchmark re-executes itself for measurements that need their own process. It starts a baseline in the
+    // same way, so these arguments and their output must stay compatible between releases.
+    match arguments.as_slice() {
         ["--sample", name, row, count] => return local::child(name, row, count),
         ["--idle", name] => return idle::child(name),
         ["--keys"] => return keys::child(),
         ["--serve", name] => return http::serve(name),
+        ["--axum", name] => return axum_keyed::serve(name),
+        ["--mix", name, count] => return blocking_mix::child(name, count),
         _ => {}
     }
-    let filters = arguments.into_iter().filter(|argument| !argument.starts_with("--")).collect();
-    let plan = Plan { filters, quick: bars::is_quick() };
+    let plan = match Plan::parse(&arguments) {
+        Ok(plan) => plan,
+        Err(error) => {
+            eprintln!("{error}\n{}", plan::USAGE);
+            return ExitCode::FAILURE;
+        }
+    };
 
     let mut bars = local::measure(&plan);
     bars.extend(idle::measure(&plan));
     bars.extend(keys::measure(&plan));
     bars.extend(remote::measure(&plan));
     bars.extend(http::measure(&plan));
+    axum_keyed::measure(&plan);
+    bars.extend(blocking_mix::measure(&plan));
     bars::print_bars(&bars);
     ExitCode::SUCCESS
 }

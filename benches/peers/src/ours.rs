@@ -9,13 +9,9 @@ use tokio::runtime::Handle;
 use crate::library::{Actor, Library, Tell, Worker, timers};
 use crate::measure::{Sample, Stopwatch};
 
-/// A node that runs actors on their caller's thread.
-pub(crate) type Libprocess = Adapter<true>;
 /// A node with the default settings.
-pub(crate) type LibprocessByDefault = Adapter<false>;
-
 #[derive(Clone)]
-pub(crate) struct Adapter<const ON_CALLER_THREAD: bool>(pub(crate) Node);
+pub(crate) struct Libprocess(pub(crate) Node);
 
 pub(crate) struct Player(Worker<Pid<Player>>);
 
@@ -30,12 +26,11 @@ impl Request for Bump {
     type Codec = Json;
 }
 
-impl<const ON_CALLER_THREAD: bool> Library for Adapter<ON_CALLER_THREAD> {
+impl Library for Libprocess {
     type Actor = Pid<Player>;
 
     fn start(runtime: &Handle) -> Self {
-        let builder = if ON_CALLER_THREAD { Node::builder().run_on_caller_thread() } else { Node::builder() };
-        let node = runtime.block_on(builder.duplex().start());
+        let node = runtime.block_on(Node::builder().start());
         Self(node.expect("failed to start a node on loopback"))
     }
 
@@ -49,7 +44,7 @@ impl<const ON_CALLER_THREAD: bool> Library for Adapter<ON_CALLER_THREAD> {
 
     async fn remote_asks(actor: Pid<Player>, count: u64) -> Sample {
         actor.tell(|_player, cx| cx.install_request(|player, _cx, Bump| player.0.bump()));
-        let node = Node::builder().duplex().start().await.expect("failed to start a node on loopback");
+        let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let remote = RemotePid::new(&node, actor.upid().clone());
         let watch = Stopwatch::start();
         for expected in 1..=count {

@@ -39,8 +39,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     if !plan.wants("remote") {
         return Vec::new();
     }
-    // The same number of rounds as the in-process benchmarks.
-    let rounds = plan.rounds() * 4;
+    let rounds = plan.rounds;
     let mut best = [Sample::default(); COMPETITORS.len()];
     for round in 0..rounds {
         eprintln!("remote: round {} of {rounds}", round + 1);

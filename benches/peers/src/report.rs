@@ -4,10 +4,22 @@ use bars::{Limit, median};
 
 use crate::measure::Sample;
 
-/// libprocess must be at least as fast as every crate in every row; within 10% counts as a tie.
+/// Unless a row has a lower limit, libprocess must be as fast as every crate; within 10% counts as a tie.
 pub(crate) const CRATE_RATIO_MAX: f64 = 1.1;
 /// The limit for asks from tokio tasks, against a bare channel.
 const TOKIO_RATIO_MAX: f64 = 1.5;
+/// The limit against another release.
+const BASELINE_RATIO_MAX: f64 = 1.1;
+
+/// The name of libprocess in tables and in the arguments of a child process.
+pub(crate) const OURS: &str = "libprocess";
+/// The name of another release in tables.
+pub(crate) const BASELINE: &str = "baseline";
+
+/// Returns the `bar` line for a row's cost as a multiple of its cost in another release.
+pub(crate) fn baseline_bar(row: &str, ratio: f64) -> String {
+    Limit::AtMost(BASELINE_RATIO_MAX).bar(&format!("actors/{row}/baseline"), ratio)
+}
 
 /// A competitor's role in the comparison.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -15,11 +27,11 @@ pub(crate) enum Role {
     /// Shown for reference only.
     Floor,
     /// Bare tokio. The ratio to it has a limit only in some rows.
-    Baseline,
-    /// libprocess on a node that runs actors on their caller's thread.
+    Tokio,
+    /// libprocess.
     Ours,
-    /// libprocess without that option, in the rows where it makes a difference. It has no limit.
-    OursByDefault,
+    /// Another release of libprocess.
+    Baseline,
     /// A third-party crate that libprocess must match or beat.
     Crate,
 }
@@ -47,16 +59,22 @@ impl Figure {
 pub(crate) struct Row {
     pub(crate) name: &'static str,
     figure: Figure,
+    crate_ratio_max: f64,
     limited_by_tokio: bool,
 }
 
 impl Row {
     pub(crate) const fn new(name: &'static str, figure: Figure) -> Self {
-        Self { name, figure, limited_by_tokio: false }
+        Self { name, figure, crate_ratio_max: CRATE_RATIO_MAX, limited_by_tokio: false }
     }
 
     pub(crate) const fn limited_by_tokio(self) -> Self {
         Self { limited_by_tokio: true, ..self }
+    }
+
+    /// Sets the limit against the fastest crate.
+    pub(crate) const fn at_most(self, crate_ratio_max: f64) -> Self {
+        Self { crate_ratio_max, ..self }
     }
 }
 
@@ -117,25 +135,16 @@ impl Results {
             let of_role = self.competitors.iter().zip(samples).filter(move |((_, other), _)| *other == role);
             of_role.map(|(_, rounds)| rounds.iter().map(|sample| row.figure.of(*sample)).collect::<Vec<_>>())
         };
-        let worst_of = |ours: Role, role: Role| {
-            let ours = figures(ours).next().unwrap_or_default();
-            let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
-            // `max` ignores NaN.
-            figures(role).map(ratio).fold(f64::NAN, f64::max)
-        };
-        let worst = |role: Role| worst_of(Role::Ours, role);
-        println!("{:14} {:.2} times tokio", row.name, worst(Role::Baseline));
-        let [tokio, crates] = [Role::Baseline, Role::Crate].map(|role| worst_of(Role::OursByDefault, role));
-        if !tokio.is_nan() {
-            println!(
-                "{:14} by default, {tokio:.2} times tokio and {crates:.2} times the fastest crate",
-                row.name
-            );
-        }
+        let ours = figures(Role::Ours).next().unwrap_or_default();
+        let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
+        // `max` ignores NaN.
+        let worst = |role: Role| figures(role).map(ratio).fold(f64::NAN, f64::max);
+        println!("{:14} {:.2} times tokio", row.name, worst(Role::Tokio));
         let bar =
             |limit, name, role| Limit::AtMost(limit).bar(&format!("actors/{}/{name}", row.name), worst(role));
-        let mut bars = vec![bar(CRATE_RATIO_MAX, "ahead", Role::Crate)];
-        bars.extend(row.limited_by_tokio.then(|| bar(TOKIO_RATIO_MAX, "tokio", Role::Baseline)));
+        let mut bars = vec![bar(row.crate_ratio_max, "ahead", Role::Crate)];
+        bars.extend(row.limited_by_tokio.then(|| bar(TOKIO_RATIO_MAX, "tokio", Role::Tokio)));
+        bars.extend(figures(Role::Baseline).map(|baseline| baseline_bar(row.name, ratio(baseline))));
         bars
     }
 }

@@ -16,15 +16,15 @@ use libprocess::{Context, Node, Process, http};
 use tokio::net::TcpListener;
 
 use super::load::{ACTOR, BODY, PATH};
-use super::report_cpu_time;
 use crate::bare::Tokio;
+use crate::child::report_cpu_time;
 use crate::library::{Actor, Gate, Library, Worker};
 use crate::local::runtime;
 use crate::ours::Libprocess;
+use crate::report::OURS;
 
 pub(super) const HYPER: &str = "hyper";
 pub(super) const HYPER_AND_OURS: &str = "hyper + actor";
-pub(super) const OURS: &str = "libprocess";
 const HYPER_AND_TASK: &str = "hyper + task";
 pub(super) const NAMES: [&str; 4] = [HYPER, OURS, HYPER_AND_TASK, HYPER_AND_OURS];
 

@@ -18,6 +18,12 @@ pub(crate) struct Actix<const THREADS: usize> {
     arbiters: Arc<Mutex<Vec<Arbiter>>>,
 }
 
+impl<const THREADS: usize> Actix<THREADS> {
+    pub(crate) fn arbiter(&self, place: usize) -> &ArbiterHandle {
+        &self.handles[place % THREADS]
+    }
+}
+
 pub(crate) struct Player(Worker<Addr<Player>>);
 
 struct Bump;
@@ -86,12 +92,12 @@ impl<const THREADS: usize> Library for Actix<THREADS> {
             // The client runs on the same arbiter.
             Player(worker).start()
         } else {
-            Player::start_in_arbiter(&self.handles[place % THREADS], |_context| Player(worker))
+            Player::start_in_arbiter(self.arbiter(place), |_context| Player(worker))
         }
     }
 
     fn client(&self, place: usize, work: impl Future<Output = ()> + Send + 'static) {
-        self.handles[place % THREADS].spawn(work);
+        self.arbiter(place).spawn(work);
     }
 
     fn stop(self, _runtime: &Handle) {
