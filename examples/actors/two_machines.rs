@@ -172,7 +172,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         there.shutdown().await;
         return Ok(());
     };
-    let node = Node::builder().bind(listen.parse()?).start().await?;
+    let node = Node::builder().bind(listen.parse()?).open_to_anyone().start().await?;
     let peer = start(&node, other.parse()?, messages.parse()?, Promise::new())?;
     tokio::signal::ctrl_c().await?;
     report(peer).await?;

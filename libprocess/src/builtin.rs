@@ -1,4 +1,6 @@
-//! The built-in HTTP endpoints of every node.
+//! The built-in pages of a node.
+//!
+//! They never show the key of an actor, which may be a secret such as a session token.
 
 mod help;
 
@@ -28,7 +30,7 @@ pub(crate) fn spawn(node: &Node) {
              (handled), the time spent in handlers (busy_secs), and the time spent runnable but waiting \
              to be scheduled (waited_secs). Both times are sampled every 10 ms, so they are correct on \
              average, with an error of about sqrt(10 ms * time). A keyed actor or a worker of a pool also has \
-             its key, and the number of messages in its queue (backlog).";
+             the number of messages in its queue (backlog).";
         Endpoints::new("__processes__").page(in_realm(Route::new("").help(help)), move |_| processes(&node))
     };
     let profiler = {
@@ -109,7 +111,7 @@ impl Endpoints {
 impl Process for Endpoints {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         for (route, handler) in self.pages.drain(..) {
-            cx.serve_with(route, move |request| handler(request));
+            cx.serve_with(Route { is_builtin: true, ..route }, move |request| handler(request));
         }
     }
 }
@@ -132,7 +134,6 @@ fn processes(node: &WeakNode) -> Reply {
             });
             if let Some(queue) = process.shared().queue() {
                 row["backlog"] = json!(queue.backlog());
-                row["key"] = json!(queue.key());
             }
             if let Some(asks) = node.asks() {
                 let (waits_for, ring) = asks.report(&**process);

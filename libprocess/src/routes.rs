@@ -6,7 +6,7 @@ mod guard;
 mod request_queue;
 mod tree;
 
-pub(crate) use endpoint::{Admitted, Endpoint};
+pub(crate) use endpoint::{Admitted, Endpoint, Progress};
 pub(crate) use guard::{Authorization, Guard};
 use request_queue::{RequestQueue, Ticket};
 

@@ -142,6 +142,10 @@ impl Tls {
         &self.inner.settings
     }
 
+    pub(crate) fn accepts_plaintext(&self) -> bool {
+        self.settings().support_downgrade
+    }
+
     pub(crate) fn acceptor(&self) -> SslAcceptor {
         self.with_current(|current| current.acceptor.clone())
     }

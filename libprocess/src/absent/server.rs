@@ -18,7 +18,12 @@ pub(super) struct Server;
 pub(super) struct PendingServer;
 
 impl Listener {
-    pub(super) fn bind(address: SocketAddr, _listens: bool) -> io::Result<Self> {
+    pub(super) fn bind(
+        address: SocketAddr,
+        _listens: bool,
+        _: &Settings,
+        _: Option<&Tls>,
+    ) -> io::Result<Self> {
         Ok(Self { address })
     }
 }

@@ -7,6 +7,10 @@ pub enum Tls {}
 #[cfg(feature = "http")]
 impl Tls {
     pub(crate) async fn watch_files(&self) {}
+
+    pub(crate) fn accepts_plaintext(&self) -> bool {
+        match *self {}
+    }
 }
 
 /// The certificates of a connection. Uninhabited, like [`Tls`].

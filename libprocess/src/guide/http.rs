@@ -39,9 +39,25 @@
 //!
 //! Use a [`pipe`](crate::http::pipe) for a streaming response, such as an event stream, and
 //! [`files`](crate::http::files) to serve a directory. [`Limits`](crate::http::Limits) caps the resources
-//! that a client can consume. [`Logging`](crate::Logging) adds `/logging/toggle`, which lets an operator
-//! raise the log level temporarily. `/help` lists all routes, `/__processes__` all actors, and
+//! that a client can consume. The built-in page `/help` lists all routes, `/__processes__` all actors, and
 //! `/metrics/snapshot` all metrics.
+//!
+//! A handler that has started finishes although its client disconnects. For a long poll, give the route
+//! [`cancel_on_disconnect`](crate::http::Route::cancel_on_disconnect).
+//!
+//! # Who can connect
+//!
+//! A node listens on the loopback interface. To [bind](crate::NodeBuilder::bind) another address, it needs one of
+//! three builder calls, and fails to start otherwise:
+//!
+//! | Call | Who can send messages to its actors |
+//! |---|---|
+//! | [`tls`](crate::NodeBuilder::tls), without `support_downgrade` | peers with a [verified](crate::tls::Settings::verify_cert) certificate |
+//! | [`access_policy`](crate::NodeBuilder::access_policy) | those that the policy accepts |
+//! | [`open_to_anyone`](crate::NodeBuilder::open_to_anyone) | everyone |
+//!
+//! Routes serve every client that can connect, unless they have a [realm](crate::http::Route::realm) with an
+//! authenticator.
 //!
 //! # tower and axum
 //!
@@ -67,6 +83,10 @@
 //! node.mount(Route::new("/api"), Router::new().route("/count", get(count))); // GET /api/count
 //! # std::io::Result::Ok(()) }).unwrap().unwrap();
 //! ```
+//!
+//! A node with a mounted router serves no built-in pages, unless you ask for
+//! [`public_pages`](crate::NodeBuilder::public_pages). Messages between nodes arrive on the same port. A reverse proxy
+//! in front of a loopback node must therefore set `X-Forwarded-For` or `Forwarded`, by which the node rejects them.
 //!
 //! A mounted router can accept WebSocket connections with axum's `WebSocketUpgrade`. For `ConnectInfo`, mount it with
 //! [`mount_with_connect_info`](crate::Node::mount_with_connect_info).

@@ -51,9 +51,8 @@
 //! about a tenth of a second and a total of one minute to about a second; a single short run or wait usually
 //! counts as zero.
 //!
-//! For a [keyed actor](crate::keyed) it also reports the `key`, which appears in its logs and
-//! [dead letters](crate::DeadLetter::key) too. `backlog` counts the messages that wait for a key or a pool. The totals are
-//! metrics:
+//! `backlog` counts the messages that wait for a [keyed actor](crate::keyed) or a pool. No page shows a key, because it
+//! may be a secret. The actor's logs and [dead letters](crate::DeadLetter::key) have it. The totals are metrics:
 //!
 //! | Metric | Counts |
 //! |---|---|

@@ -53,6 +53,8 @@ pub struct Route {
     pub(crate) directory: bool,
     /// Whether a client that closes its side of the connection may still be waiting for the response.
     pub(crate) allows_half_close: bool,
+    pub(crate) cancels_on_disconnect: bool,
+    pub(crate) is_builtin: bool,
 }
 
 impl Route {
@@ -71,6 +73,8 @@ impl Route {
             concurrent_max: None,
             directory: false,
             allows_half_close: true,
+            cancels_on_disconnect: false,
+            is_builtin: false,
         }
     }
 
@@ -130,6 +134,17 @@ impl Route {
     /// streamed) until the response headers are ready.
     pub fn response_timeout(mut self, wait: Duration) -> Self {
         self.response_timeout = Some(wait);
+        self
+    }
+
+    /// Drops the handler's future at its current `await` if the client disconnects. Use it for a long poll, or
+    /// another handler that changes nothing and may wait for long.
+    ///
+    /// By default a handler that has started finishes, and its connection counts against the
+    /// [limits](super::Limits::connections_max) until then.
+    #[doc(alias = "long_poll")]
+    pub fn cancel_on_disconnect(mut self) -> Self {
+        self.cancels_on_disconnect = true;
         self
     }
 

@@ -93,6 +93,9 @@ impl Default for NodeBuilder {
 impl NodeBuilder {
     /// Sets the address to listen on. The default is a free port on the loopback interface. Without the
     /// `http` feature nothing listens, and the address only identifies the node.
+    ///
+    /// Any other interface, or a wildcard such as `0.0.0.0`, needs [TLS](Self::tls) that rejects plaintext, an
+    /// [access policy](Self::access_policy), or [`open_to_anyone`](Self::open_to_anyone).
     pub fn bind(mut self, address: SocketAddr) -> Self {
         self.bind = address;
         self
@@ -183,7 +186,7 @@ impl NodeBuilder {
     ///
     /// # Errors
     ///
-    /// Fails if the address cannot be bound, a custom network rejects the node, or the worker threads cannot
+    /// Fails if the address is [unprotected](Self::bind) or cannot be bound, a custom network rejects the node, or the worker threads cannot
     /// be spawned. Also fails if [`tokio_time`](Self::tokio_time) is combined with a clock or a scheduler.
     ///
     /// # Panics
@@ -211,7 +214,8 @@ impl NodeBuilder {
         if self.bind.port() == 0 && (self.local_only || cfg!(not(feature = "http"))) {
             self.bind.set_port(placeholder_port());
         }
-        let listener = Listener::bind(self.bind, !self.local_only && !self.remote.has_network())?;
+        let listens = !self.local_only && !self.remote.has_network();
+        let listener = Listener::bind(self.bind, listens, &self.server, self.tls.as_ref())?;
         let bound = listener.address;
         let ip = self
             .advertise_ip

@@ -1,5 +1,6 @@
 //! The node's HTTP server and its configuration.
 
+mod exposure;
 mod firewall;
 mod mount;
 mod realms;
@@ -8,7 +9,9 @@ mod service;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
+use exposure::Senders;
 use firewall::Firewall;
 use realms::Realms;
 use service::NodeService;
@@ -34,12 +37,15 @@ pub(super) struct Settings {
     firewall: Firewall,
     limits: Limits,
     policy: Option<Arc<dyn AccessPolicy>>,
+    is_open: bool,
+    has_public_pages: bool,
 }
 
 /// A node's address and listening socket. There is no socket if the node uses a custom network.
 pub(super) struct Listener {
     pub(super) address: SocketAddr,
     socket: Option<TcpListener>,
+    senders: Senders,
 }
 
 /// A node's handle to its server.
@@ -47,6 +53,9 @@ pub(super) struct Server {
     settings: Settings,
     /// The mounted tower services.
     mounts: Routes,
+    /// Stays set when the server stops and drops them.
+    has_mounts: AtomicBool,
+    senders: Senders,
     stopping: watch::Sender<bool>,
     /// Closed once the server has stopped.
     served: watch::Receiver<()>,
@@ -77,12 +86,18 @@ impl Port {
 }
 
 impl Listener {
-    pub(super) fn bind(address: SocketAddr, listens: bool) -> io::Result<Self> {
+    pub(super) fn bind(
+        address: SocketAddr,
+        listens: bool,
+        settings: &Settings,
+        tls: Option<&Tls>,
+    ) -> io::Result<Self> {
         if !listens {
-            return Ok(Self { address, socket: None });
+            return Ok(Self { address, socket: None, senders: Senders::Local });
         }
+        let senders = Senders::of(address, settings, tls)?;
         let socket = listen(address)?;
-        Ok(Self { address: socket.local_addr()?, socket: Some(socket) })
+        Ok(Self { address: socket.local_addr()?, socket: Some(socket), senders })
     }
 }
 
@@ -90,8 +105,10 @@ impl Server {
     pub(super) fn new(settings: Settings, listener: Listener) -> (Self, PendingServer) {
         let (stopping, stop) = watch::channel(false);
         let (serving, served) = watch::channel(());
-        let opening = PendingServer { socket: listener.socket, stop, serving };
-        (Self { settings, mounts: Routes::default(), stopping, served }, opening)
+        let Listener { socket, senders, .. } = listener;
+        let (mounts, has_mounts) = Default::default();
+        let server = Self { settings, mounts, has_mounts, senders, stopping, served };
+        (server, PendingServer { socket, stop, serving })
     }
 
     /// Signals the server to stop accepting requests.
@@ -218,6 +235,10 @@ impl NodeBuilder {
     }
 
     /// Enables TLS for the HTTP server and for connections to other nodes.
+    ///
+    /// Beyond the loopback interface, the node then accepts messages only from peers whose certificate it has
+    /// [verified](crate::tls::Settings::verify_cert), unless it has an [access policy](Self::access_policy) or is
+    /// [open](Self::open_to_anyone). Its routes serve every client that completes the handshake.
     #[cfg(feature = "tls")]
     #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
     pub fn tls(mut self, tls: Tls) -> Self {

@@ -2,9 +2,9 @@
 
 use std::fmt;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use futures::FutureExt;
 use futures::future::BoxFuture;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tracing::warn;
@@ -19,6 +19,61 @@ use crate::http::{Body, BodyPolicy, Params, Reply, Request, Response, Route};
 pub(crate) struct Admitted {
     pub(crate) endpoint: Arc<Endpoint>,
     pub(crate) guard: Guard,
+    pub(crate) progress: Progress,
+}
+
+/// Tells a request's connection whether it must wait for the handler although the client has left.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Progress(Arc<AtomicBool>);
+
+impl Progress {
+    pub(crate) fn must_finish(&self) -> bool {
+        self.0.load(Ordering::Acquire)
+    }
+}
+
+impl Admitted {
+    /// Responds to a request: authenticates and authorizes it if required, waits for earlier requests, and
+    /// calls the handler.
+    pub(crate) fn respond(self, clock: &Clock, request: Box<Request>) -> Reply {
+        let endpoint = &self.endpoint;
+        let direct = self.guard.is_none() && (!endpoint.in_process || endpoint.queue.is_empty());
+        let reply = if direct {
+            self.start(request)
+        } else {
+            let ticket = endpoint.queue.join();
+            Reply::later(self.clone().handle_in_order(ticket, clock.clone(), request))
+        };
+        match (reply, endpoint.route.response_timeout) {
+            (Reply::Later(response), Some(wait)) => endpoint.with_timeout(wait, clock.clone(), response),
+            (reply, _) => reply,
+        }
+    }
+
+    async fn handle_in_order(self, ticket: Ticket, clock: Clock, mut request: Box<Request>) -> Response {
+        let validity = match self.guard.check(&clock, &mut request).await {
+            Ok(validity) => validity,
+            Err(Refusal { response, delay }) => {
+                drop(ticket);
+                if !delay.is_zero() {
+                    let _ = clock.sleep(delay).await;
+                }
+                return response;
+            }
+        };
+        ticket.wait().await;
+        let reply = self.start(request);
+        drop(ticket);
+        match validity {
+            Some(validity) => expiry::respond_while_valid(reply, validity, clock).await,
+            None => reply.response().await,
+        }
+    }
+
+    fn start(&self, request: Box<Request>) -> Reply {
+        self.progress.0.store(!self.endpoint.route.cancels_on_disconnect, Ordering::Release);
+        self.endpoint.handle(request)
+    }
 }
 
 /// A handler with its route settings, request ordering and concurrency limit.
@@ -61,48 +116,6 @@ impl Endpoint {
         }
         let parts = self.route.path.split('/').zip(path.trim_start_matches('/').split('/'));
         Params::decode(parts.filter_map(|(name, value)| Some((super::parameter(name)?, value))))
-    }
-
-    /// Responds to a request: authenticates and authorizes it if required, waits for earlier requests, and
-    /// calls the handler.
-    pub(crate) fn respond(self: Arc<Self>, guard: Guard, clock: &Clock, request: Box<Request>) -> Reply {
-        let direct = guard.is_none() && (!self.in_process || self.queue.is_empty());
-        let reply = if direct {
-            self.handle(request)
-        } else {
-            let ticket = self.queue.join();
-            Reply::Later(Arc::clone(&self).handle_in_order(guard, ticket, clock.clone(), request).boxed())
-        };
-        match (reply, self.route.response_timeout) {
-            (Reply::Later(response), Some(wait)) => self.with_timeout(wait, clock.clone(), response),
-            (reply, _) => reply,
-        }
-    }
-
-    async fn handle_in_order(
-        self: Arc<Self>,
-        guard: Guard,
-        ticket: Ticket,
-        clock: Clock,
-        mut request: Box<Request>,
-    ) -> Response {
-        let validity = match guard.check(&clock, &mut request).await {
-            Ok(validity) => validity,
-            Err(Refusal { response, delay }) => {
-                drop(ticket);
-                if !delay.is_zero() {
-                    let _ = clock.sleep(delay).await;
-                }
-                return response;
-            }
-        };
-        ticket.wait().await;
-        let reply = self.handle(request);
-        drop(ticket);
-        match validity {
-            Some(validity) => expiry::respond_while_valid(reply, validity, clock).await,
-            None => reply.response().await,
-        }
     }
 
     fn handle(&self, request: Box<Request>) -> Reply {

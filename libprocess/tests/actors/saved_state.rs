@@ -313,9 +313,9 @@ async fn dead_letters_name_the_key() {
 
 #[cfg(all(feature = "http", feature = "metrics"))]
 #[tokio::test]
-async fn endpoints_show_keys_backlogs_and_totals() {
+async fn endpoints_show_backlogs_and_totals_but_no_keys() {
     let node = Node::builder().start().await.unwrap();
-    let table = Keyed::builder(MINUTE, |_: &u32| Table::default()).spawn(&node).get(7);
+    let table = Keyed::builder(MINUTE, |_: &&str| Table::default()).spawn(&node).get("secret");
     let (promise, is_busy) = libprocess::Promise::pair();
     table.tell_async(async move |_, _| {
         promise.set(());
@@ -331,8 +331,8 @@ async fn endpoints_show_keys_backlogs_and_totals() {
         serde_json::from_slice::<serde_json::Value>(&response.unwrap().bytes(1 << 20).await.unwrap()).unwrap()
     };
     let processes = get("/__processes__").await;
-    let row = processes.as_array().unwrap().iter().find(|row| row["key"] == "7").unwrap();
-    assert_eq!(row["backlog"], 1000);
+    assert!(processes.as_array().unwrap().iter().any(|row| row["backlog"] == 1000), "{processes}");
+    assert!(!processes.to_string().contains("secret"), "{processes}");
     let metrics = get("/metrics/snapshot").await;
     let totals = ["active", "queued"].map(|name| metrics[format!("libprocess/keyed/{name}")].as_f64());
     assert_eq!(totals, [Some(1.0), Some(1000.0)]);

@@ -18,14 +18,14 @@ async fn post(node: Node, path: &str) -> (u16, String) {
 }
 
 /// Starts a node whose service passes each request to the test, as the sender of its response.
-async fn manual() -> (Node, mpsc::UnboundedReceiver<oneshot::Sender<&'static str>>) {
+async fn manual(route: Route) -> (Node, mpsc::UnboundedReceiver<oneshot::Sender<&'static str>>) {
     let (node, (requests, received)) = (Node::builder().start().await.unwrap(), mpsc::unbounded_channel());
     let handler = async move || {
         let (respond, response) = oneshot::channel();
         requests.send(respond).unwrap();
         response.await.unwrap()
     };
-    node.mount(Route::new("/"), Router::new().fallback(handler));
+    node.mount(route, Router::new().fallback(handler));
     (node, received)
 }
 
@@ -52,12 +52,69 @@ async fn longest_prefix_wins_and_is_removed() {
         assert_eq!(post(node.clone(), path).await, (200, expected.to_owned()), "{path}");
     }
     assert_eq!(post(node.clone(), "/small").await.0, 413);
-    assert!(post(node, "/__processes__").await.1.contains("dispatches"));
 }
 
 #[tokio::test]
-async fn handler_is_dropped_when_its_client_disconnects() {
-    let (node, mut requests) = manual().await;
+async fn built_in_pages_leave_the_port_of_a_router_unless_they_are_public() {
+    for (builder, is_public) in [(Node::builder(), false), (Node::builder().public_pages(), true)] {
+        let node = builder.start().await.unwrap();
+        node.mount(Route::new("/api"), Router::new());
+        let pages = ["/__processes__", "/help", "/metrics", "/metrics/snapshot", "/system/stats.json"];
+        for page in pages {
+            assert_eq!(post(node.clone(), page).await.0, if is_public { 200 } else { 404 }, "{page}");
+        }
+        node.mount(Route::new("/"), Router::new().fallback(async || "mine"));
+        assert_eq!(post(node, "/metrics").await.1 == "mine", !is_public);
+    }
+}
+
+#[tokio::test]
+async fn proxy_in_front_of_a_router_passes_on_no_messages() {
+    let proxied = "X-Forwarded-For: 192.0.2.1\r\n";
+    for (builder, header, status) in [
+        (Node::builder(), proxied, "403"),
+        (Node::builder(), "", "404"),
+        (Node::builder().open_to_anyone(), proxied, "404"),
+    ] {
+        let node = builder.start().await.unwrap();
+        node.mount(Route::new("/api"), Router::new());
+        let message = format!(
+            "POST /absent/Hello HTTP/1.1\r\nLibprocess-From: a@127.0.0.1:1\r\n{header}Connection: close\r\n\r\n"
+        );
+        let (mut stream, mut line) = (TcpStream::connect(node.address()).await.unwrap(), [0; 12]);
+        stream.write_all(message.as_bytes()).await.unwrap();
+        stream.read_exact(&mut line).await.unwrap();
+        assert!(line.ends_with(status.as_bytes()), "{header}");
+    }
+}
+
+#[tokio::test]
+async fn handler_finishes_although_its_client_disconnects() {
+    let requests = ["Content-Length: 0\r\n\r\n", "Content-Length: 9\r\n\r\npart"];
+    for (rest, is_reset) in requests.into_iter().flat_map(|rest| [(rest, false), (rest, true)]) {
+        let (node, mut requests) = manual(Route::new("/").stream_body()).await;
+        let mut client = TcpStream::connect(node.address()).await.unwrap();
+        client.write_all(format!("POST / HTTP/1.1\r\nHost: h\r\n{rest}").as_bytes()).await.unwrap();
+        let mut respond = requests.recv().await.unwrap();
+        if is_reset {
+            client.set_zero_linger().unwrap();
+        }
+        drop(client);
+        // The server has seen the disconnect by the time it answers a later connection.
+        let later = tokio::spawn(post(node, "/"));
+        requests.recv().await.unwrap().send("done").unwrap();
+        later.await.unwrap();
+        tokio::time::pause();
+        let dropped = tokio::time::timeout(3600 * SECOND, respond.closed()).await;
+        tokio::time::resume();
+        assert!(dropped.is_err(), "{rest}, reset: {is_reset}");
+        respond.send("done").unwrap();
+    }
+}
+
+#[tokio::test]
+async fn cancelable_handler_is_dropped_when_its_client_disconnects() {
+    let (node, mut requests) = manual(Route::new("/").cancel_on_disconnect()).await;
     let client = tokio::spawn(post(node, "/"));
     let mut respond = requests.recv().await.unwrap();
     client.abort();
@@ -67,7 +124,7 @@ async fn handler_is_dropped_when_its_client_disconnects() {
 
 #[tokio::test]
 async fn graceful_shutdown_finishes_requests_in_flight_and_rejects_new_ones() {
-    let (node, mut requests) = manual().await;
+    let (node, mut requests) = manual(Route::new("/")).await;
     let client = tokio::spawn(post(node.clone(), "/"));
     let respond = requests.recv().await.unwrap();
     let mut stopping = Box::pin(node.shutdown_gracefully(600 * SECOND));

@@ -43,7 +43,7 @@ async fn nodes_communicate_over_ipv6() {
 
 #[tokio::test]
 async fn node_bound_to_the_ipv6_wildcard_advertises_a_specific_address() {
-    let Ok(node) = Node::builder().bind("[::]:0".parse().unwrap()).start().await else {
+    let Ok(node) = Node::builder().bind("[::]:0".parse().unwrap()).open_to_anyone().start().await else {
         libprocess_stout::testing::skip("this machine has no IPv6");
         return;
     };

@@ -211,7 +211,7 @@ fn serve<F>(
     F: Future<Output = Result<Response, ErrorResponse>> + Send + 'static,
 {
     let agent = cx.pid();
-    cx.serve_with(route, move |request: Request| {
+    cx.serve_with(route.cancel_on_disconnect(), move |request: Request| {
         requests::logged(request, |request| {
             let response = handler(agent.clone(), request);
             Reply::later(async move { response.await.unwrap_or_else(|error| error) })

@@ -136,7 +136,8 @@ impl Api {
             .operations(&[operation])
             .realm(realm)
             .body_bytes_max(body_bytes_max)
-            .concurrent_max(requests_max);
+            .concurrent_max(requests_max)
+            .cancel_on_disconnect();
         cx.serve_with(route, move |request| {
             requests::logged(request, |request| {
                 if request.method != method {

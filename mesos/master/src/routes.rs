@@ -299,7 +299,7 @@ where
     F: Future<Output = Result<Response, Rejection>> + Send + 'static,
 {
     let master = cx.pid();
-    cx.serve_with(route, move |request| {
+    cx.serve_with(route.cancel_on_disconnect(), move |request| {
         requests::logged(request, |request| {
             let response = handler(master.clone(), request);
             Reply::later(async move { response.await.unwrap_or_else(|rejection| rejection) })

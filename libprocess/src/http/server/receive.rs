@@ -265,8 +265,16 @@ impl Receiver {
         }
         let allows_half_close =
             request.admitted.as_ref().is_none_or(|admitted| admitted.endpoint.route.allows_half_close);
+        let progress = request.admitted.as_ref().map(|admitted| admitted.progress.clone());
         let reply = self.call_handler(request);
-        Ok((self.wait_for(reply, streamed.as_deref(), allows_half_close).await?, streamed))
+        let abandoned = async {
+            self.left(streamed.as_deref(), allows_half_close).await;
+            // The connection waits for the handler, so that the connection limits also bound the handlers.
+            if progress.is_some_and(|progress| progress.must_finish()) {
+                std::future::pending().await
+            }
+        };
+        Ok((Self::wait_for(reply, abandoned).await?, streamed))
     }
 
     /// Calls the handler, converting a panic into a 500 response.
@@ -275,19 +283,14 @@ impl Receiver {
             .unwrap_or_else(|panic| panicked(panic.text()).into())
     }
 
-    /// Waits for the response, unless the peer disconnects first.
-    async fn wait_for(
-        &self,
-        reply: Reply,
-        streamed: Option<&Streamed>,
-        allows_half_close: bool,
-    ) -> Result<Response, Gone> {
+    /// Waits for the response, unless the request is abandoned first.
+    async fn wait_for(reply: Reply, abandoned: impl Future<Output = ()>) -> Result<Response, Gone> {
         let response = match reply {
             Reply::Now(response) => return Ok(response),
             Reply::Later(response) => response,
         };
         let response = pin!(panic::catch_async(response));
-        match select(response, pin!(self.left(streamed, allows_half_close))).await {
+        match select(response, pin!(abandoned)).await {
             Either::Left((Ok(response), _)) => Ok(response),
             Either::Left((Err(panic), _)) => Ok(panicked(panic.text())),
             Either::Right(((), _)) => Err(Gone),

@@ -26,7 +26,8 @@ pub trait Service: Send + Sync + 'static {
 
     /// Responds to a request that was admitted.
     ///
-    /// The path starts with `/` and contains no `/..`. The request has not been authenticated.
+    /// The path starts with `/` and contains no `/..`. The request has not been authenticated. Unlike that of a
+    /// [route](crate::http::Route), the reply is dropped if the client disconnects.
     fn route(&self, request: Box<Request>) -> Reply;
 
     /// Decides whether to deliver a message. The default accepts all.

@@ -3,6 +3,7 @@
 use std::future::poll_fn;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -28,8 +29,14 @@ impl Node {
     /// is authenticated, its [`Principal`](crate::http::Principal). For axum's `ConnectInfo`, use
     /// [`Node::mount_with_connect_info`].
     ///
-    /// The service's future is dropped when the client disconnects, and its error becomes a 500 response. Trailers
-    /// are not supported. The [guide](crate::guide::http#tower-and-axum) has an example.
+    /// The service's future finishes although the client disconnects, unless the route
+    /// [says otherwise](Route::cancel_on_disconnect). Its error becomes a 500 response. Trailers are not supported.
+    /// The [guide](crate::guide::http#tower-and-axum) has an example.
+    ///
+    /// The port now faces the service's users. The node therefore stops serving its built-in pages, unless they are
+    /// [public](crate::NodeBuilder::public_pages). On the loopback interface, it also rejects the messages that a
+    /// reverse proxy has marked with a header such as `X-Forwarded-For`, unless it has an
+    /// [access policy](crate::NodeBuilder::access_policy) or is [open](crate::NodeBuilder::open_to_anyone).
     ///
     /// The service can upgrade a connection, for example with axum's `WebSocketUpgrade`. A handshake from a page on
     /// another site is rejected. An upgraded connection counts against the connection limits and has no idle timeout.
@@ -111,6 +118,7 @@ impl Node {
             })
         };
         let route = Route { allows_half_close: false, ..route.directory() };
+        self.inner.server.has_mounts.store(true, Ordering::Release);
         self.inner.server.mounts.add(route, false, Arc::new(handler));
     }
 }

@@ -1,14 +1,17 @@
 //! The adapter between the HTTP server and a node.
 
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 
+use tracing::warn;
+
+use super::exposure::Senders;
 use super::firewall::Firewall;
 use crate::http::{AccessPolicy, MessageOrigin, Verdict};
 use crate::http::{Admission, Arrival, Delivery, Incoming, Reply, Request, Response, Service};
 use crate::node::WeakNode;
 use crate::pid::AnyProcess;
-use crate::routes::{Admitted, Endpoint};
+use crate::routes::{Admitted, Endpoint, Progress};
 use crate::tls::Tls;
 use crate::{Clock, Node, Upid};
 
@@ -19,6 +22,9 @@ pub(super) struct NodeService {
     firewall: Firewall,
     address: SocketAddr,
     policy: Option<Arc<dyn AccessPolicy>>,
+    senders: Senders,
+    /// Any client can cause a rejection, so only the first is logged.
+    first_rejection: Once,
 }
 
 impl NodeService {
@@ -29,6 +35,8 @@ impl NodeService {
             firewall: node.inner.server.settings.firewall.clone(),
             address: node.address(),
             policy: node.access_policy().cloned(),
+            senders: node.inner.server.senders,
+            first_rejection: Once::new(),
         })
     }
 
@@ -55,7 +63,7 @@ impl NodeService {
             guard.authenticator =
                 policy.default_authenticator(endpoint.route.realm.as_deref(), &endpoint.route.path);
         }
-        Ok(Admitted { endpoint, guard })
+        Ok(Admitted { endpoint, guard, progress: Progress::default() })
     }
 }
 
@@ -79,7 +87,9 @@ fn destination<'a>(node: &Node, request: &'a Request) -> Result<Destination<'a>,
             // The process has not registered its routes yet.
             return Err(Admission::Waits(process.drained()));
         }
-        if let Some(endpoint) = process.shared().endpoint(path) {
+        if let Some(endpoint) = process.shared().endpoint(path)
+            && (!endpoint.route.is_builtin || node.inner.server.serves_builtin_pages())
+        {
             return Ok(Destination { process: Some(process), endpoint, path });
         }
     }
@@ -122,7 +132,16 @@ impl Service for NodeService {
     }
 
     fn check_message(&self, origin: &MessageOrigin<'_>) -> Verdict {
-        self.policy.as_ref().map_or(Verdict::Accept, |policy| policy.check_message(self.address, origin))
+        if let Some(policy) = &self.policy {
+            return policy.check_message(self.address, origin);
+        }
+        let has_mounts = || self.node.upgrade().is_some_and(|node| node.inner.server.has_mounts());
+        let Some(reason) = self.senders.objection(origin, has_mounts) else { return Verdict::Accept };
+        self.first_rejection.call_once(|| {
+            let fix = "set `verify_cert` in the TLS settings, or call `access_policy` or `open_to_anyone`";
+            warn!(from = %origin.from, reason, fix, "rejecting a message");
+        });
+        Verdict::Reject(reason)
     }
 
     fn tls(&self) -> Option<Tls> {
@@ -144,7 +163,7 @@ impl Service for NodeService {
     fn route(&self, mut request: Box<Request>) -> Reply {
         // A request that was not admitted has no route.
         let Some(admitted) = request.admitted.take() else { return Response::not_found().into() };
-        match admitted.endpoint.respond(admitted.guard, &self.clock, request) {
+        match admitted.respond(&self.clock, request) {
             Reply::Later(response) => {
                 let in_flight = self.node.upgrade().map(|node| node.in_flight());
                 Reply::later(futures::FutureExt::inspect(response, |_| drop(in_flight)))

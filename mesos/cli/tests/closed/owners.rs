@@ -134,7 +134,7 @@ fn trusted_network_admits_frameworks_and_agents_without_credentials() {
         ];
         let _agent = Daemon::start(&scratch, "agent", &arguments);
         let node = Node::builder().bind((Ipv4Addr::UNSPECIFIED, 0).into()).advertise_ip(Lan::ip(0).into());
-        register_driver(node, &master, "spark", None);
+        register_driver(node.open_to_anyone(), &master, "spark", None);
         let mut framework = Framework::subscribe(&master, framework_info("existing"));
         assert_eq!(framework.run(|offer| command_task("task", offer, "sleep 600"))["state"], "TASK_RUNNING");
     });

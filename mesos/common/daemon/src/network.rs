@@ -59,6 +59,8 @@ impl NetworkFlags {
     /// flags. TLS is configured by the `LIBPROCESS_SSL_*` variables, and
     /// `LIBPROCESS_REQUIRE_PEER_ADDRESS_IP_MATCH` is honored.
     ///
+    /// The node is open until the caller adds the access policy that the daemon's security flags require.
+    ///
     /// This may block on a DNS lookup or an external command, so call it only during startup.
     ///
     /// # Errors
@@ -82,6 +84,7 @@ impl NetworkFlags {
         let mut node = Node::builder()
             .runtime_shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT)
             .bind(SocketAddr::new(ip, port))
+            .open_to_anyone()
             .limits(limits)
             .disable_endpoints(disabled);
         if let Some(tls) = tls {

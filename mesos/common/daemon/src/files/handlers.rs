@@ -50,7 +50,7 @@ pub(super) fn install(cx: &mut Context<FilesProcess>) {
     for (path, old_path, help, handler) in rows {
         for path in [path, old_path] {
             let route = cx.node().in_pages_realm(Route::new(path).help(help).operations(&[operation(path)]));
-            cx.route_with(route, move |process, cx, request| {
+            cx.route_with(route.cancel_on_disconnect(), move |process, cx, request| {
                 requests::logged(request, |request| handler(process, cx, request))
             });
         }

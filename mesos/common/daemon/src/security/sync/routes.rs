@@ -41,7 +41,8 @@ pub(super) fn install(
     let node = cx.node().clone();
     let mut serve = |path: &str, help: &'static str, handler: Handler| {
         let (node, shared, agent_count) = (node.clone(), Arc::clone(shared), Arc::clone(agent_count));
-        cx.serve_with(Route::new(path).help(help).body_bytes_max(BODY_BYTES_MAX), move |request: Request| {
+        let route = Route::new(path).help(help).body_bytes_max(BODY_BYTES_MAX).cancel_on_disconnect();
+        cx.serve_with(route, move |request: Request| {
             let server = shared.directory(&node).map(|directory| Server {
                 node: node.clone(),
                 directory,
