@@ -51,7 +51,7 @@ const NO_PROFILER: &str = "this program has no built-in profiler; use 'perf reco
 
 #[cfg(feature = "metrics")]
 fn metrics_endpoints(node: &Node, in_realm: impl Fn(Route) -> Route) -> Vec<Endpoints> {
-    use crate::metrics;
+    use crate::http::metrics;
 
     let (text, json) = (node.metrics().clone(), node.metrics().clone());
     let text_help = "Returns all metrics of this node in the Prometheus text format.";
@@ -79,7 +79,9 @@ fn metrics_endpoints(node: &Node, in_realm: impl Fn(Route) -> Route) -> Vec<Endp
                 .help(help)
                 .operations(&[crate::http::Operation::new("GET").returns("application/json", "Metrics")]),
         ),
-        |request| Response::jsonp(metrics::system_stats().to_string(), request.query.get("jsonp")).into(),
+        |request| {
+            Response::jsonp(crate::metrics::system_stats().to_string(), request.query.get("jsonp")).into()
+        },
     );
     vec![pages, machine]
 }

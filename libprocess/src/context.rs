@@ -5,8 +5,6 @@ mod monitor;
 mod replies;
 #[cfg(feature = "remote")]
 mod requests;
-#[cfg(feature = "http")]
-mod routing;
 mod task_set;
 mod tasks;
 

@@ -77,6 +77,9 @@ mod files;
 pub(crate) mod fuzz;
 mod inbound;
 mod messages;
+#[cfg(feature = "metrics")]
+#[cfg_attr(docsrs, doc(cfg(feature = "metrics")))]
+pub mod metrics;
 mod operation;
 mod policy;
 mod request;
@@ -85,6 +88,7 @@ mod route;
 mod server;
 mod target;
 pub(crate) mod tower;
+pub(crate) mod traceparent;
 #[cfg(unix)]
 pub(crate) mod unix;
 

@@ -140,9 +140,6 @@ mod remote;
 mod resolve;
 #[cfg(feature = "http")]
 mod routes;
-#[cfg(not(feature = "http"))]
-#[path = "absent/routes.rs"]
-mod routes;
 mod runner;
 pub mod runtime;
 pub mod subprocess;

@@ -1,4 +1,4 @@
-//! Counters, gauges and timers, their HTTP endpoints, and time series statistics.
+//! Counters, gauges and timers, and time series statistics. [`http::metrics`](crate::http::metrics) renders them.
 //!
 //! Each node has a [`Metrics`] registry. Registering a metric returns a handle that is cheap to clone and
 //! update. Dropping the last clone removes the metric from the registry.
@@ -27,11 +27,7 @@
 mod counter;
 #[cfg(feature = "http")]
 mod described;
-#[cfg(feature = "http")]
-mod endpoint;
 mod gauge;
-#[cfg(feature = "http")]
-mod prometheus;
 mod rate_limit;
 mod registry;
 mod statistics;
@@ -43,13 +39,9 @@ pub use counter::Counter;
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 pub use described::{Described, DescribedKind};
-#[cfg(feature = "http")]
-#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
-pub use endpoint::{snapshot, to_json};
 pub use gauge::{Gauge, PullGauge};
 #[cfg(feature = "http")]
-#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
-pub use prometheus::text;
+pub(crate) use registry::Kind;
 pub use registry::{DuplicateMetric, Metrics};
 pub use statistics::Statistics;
 #[cfg(feature = "http")]

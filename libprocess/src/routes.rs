@@ -1,9 +1,12 @@
 //! Routing of request paths to the handlers of a process.
 
+mod actor;
+mod context;
 mod endpoint;
 mod expiry;
 mod guard;
 mod request_queue;
+mod spans;
 mod tree;
 
 pub(crate) use endpoint::{Admitted, Endpoint, Progress};
@@ -19,7 +22,7 @@ use crate::http::{Reply, Request, Route};
 use tree::Segment;
 
 /// A handler that runs inside the process.
-pub(crate) type ActorHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, Box<Request>) -> Reply + Send + Sync>;
+type ActorHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, Box<Request>) -> Reply + Send + Sync>;
 
 /// A handler as called by the HTTP server, regardless of where it runs.
 pub(crate) type Handler = Arc<dyn Fn(Box<Request>) -> Reply + Send + Sync>;
@@ -50,7 +53,7 @@ impl Routes {
         tree.find(directory).and_then(|(found, whole)| (!whole || found.route.directory).then_some(found))
     }
 
-    /// Drops all handlers, which may hold references to their own process.
+    /// Drops all handlers.
     pub(crate) fn clear(&self) {
         let dropped = std::mem::take(&mut *self.tree.write());
         drop(dropped); // Drop outside the lock: a handler may own something that has routes itself.

@@ -62,8 +62,6 @@
 mod carried_span;
 mod context;
 mod depth;
-#[cfg(feature = "http")]
-pub(crate) mod http;
 mod ids;
 mod origin;
 
@@ -72,6 +70,8 @@ use std::cell::Cell;
 use tracing::level_filters::LevelFilter;
 
 pub use context::{ParseTraceContextError, TraceContext};
+#[cfg(feature = "http")]
+pub(crate) use origin::Kind;
 pub(crate) use origin::{Origin, Scope, dispatch, handler_origin, job, message, origin, sender};
 
 /// The target of the spans in which messages are handled.

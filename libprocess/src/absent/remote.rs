@@ -56,11 +56,6 @@ impl Node {
 }
 
 #[cfg(feature = "http")]
-pub(crate) fn is_ask_message(_name: &str) -> bool {
-    false
-}
-
-#[cfg(feature = "http")]
 impl Node {
     /// Rejects every message from another node.
     pub(crate) fn receive(&self, _from: &Upid, _id: &str, _name: &str, _body: bytes::Bytes) -> bool {

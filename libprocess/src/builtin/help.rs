@@ -25,7 +25,7 @@ pub(super) fn page(node: &WeakNode, request: &Request) -> Reply {
             continue;
         }
         let fits = |route: &Route| path.is_empty() || route.path == path;
-        let all = process.shared().routes().map(|routes| routes.all()).unwrap_or_default();
+        let all = process.shared().endpoints();
         let routes = all.iter().map(|endpoint| endpoint.route.clone()).filter(fits).collect();
         let section = Section { process: id.to_owned(), routes };
         if !section.routes.is_empty() {

@@ -25,7 +25,6 @@ pub use response::ClientResponse;
 use secure::Trust;
 
 use super::{AccessPolicy, Body, NODE_HEADER};
-use crate::trace;
 
 /// An HTTP/1.1 client for `http` and `https` URLs, with a connection pool.
 ///
@@ -219,6 +218,6 @@ fn assemble(
     *request.method_mut() = method;
     *request.uri_mut() = uri;
     *request.headers_mut() = headers;
-    trace::http::add_to(request.headers_mut());
+    super::traceparent::add_to(request.headers_mut());
     request
 }

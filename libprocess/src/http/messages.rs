@@ -41,6 +41,9 @@ use crate::http::server::receive::{BUDGET_EXHAUSTED, Receiver};
 use crate::http::server::transfer_rate::{TooSlow, TransferRate};
 use crate::trace;
 
+/// The start of the names of the messages that make up a remote ask. They get no HTTP response.
+const UNANSWERED_PREFIX: &str = "libprocess.ask.";
+
 /// The maximum size of a read.
 const READ_BYTES: usize = 64 << 10;
 
@@ -294,7 +297,7 @@ impl Messages {
         };
         self.delivered = true;
         // Only this library sends these, and it discards responses, which would double the system calls of an ask.
-        if let Some(delivery) = delivery.filter(|_| !crate::remote::is_ask_message(name)) {
+        if let Some(delivery) = delivery.filter(|_| !name.starts_with(UNANSWERED_PREFIX)) {
             self.responses.add(delivery);
         }
     }

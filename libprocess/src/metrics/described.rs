@@ -7,8 +7,8 @@
 ///
 /// ```
 /// use libprocess::Clock;
-/// use libprocess::http::Request;
-/// use libprocess::metrics::{Described, Metrics, text};
+/// use libprocess::http::{Request, metrics::text};
+/// use libprocess::metrics::{Described, Metrics};
 ///
 /// const TABLE: &[Described] = &[
 ///     Described::gauge("rooms/{room}/mem", "house_memory_bytes", "Memory of a room.").times(1048576.0),
@@ -77,7 +77,7 @@ impl Described {
     }
 
     /// Returns the labels extracted from `name`, or `None` if it does not match the pattern.
-    pub(super) fn labels<'a>(&self, name: &'a str) -> Option<Vec<(&'static str, &'a str)>> {
+    pub(crate) fn labels<'a>(&self, name: &'a str) -> Option<Vec<(&'static str, &'a str)>> {
         let (mut form, mut name) = (self.metric, name);
         let mut labels = Vec::new();
         while let Some((before, rest)) = form.split_once('{') {

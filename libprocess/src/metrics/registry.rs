@@ -21,7 +21,7 @@ use crate::sync::{Rate, RateLimiter};
 use crate::{Clock, Future};
 
 #[cfg(feature = "http")]
-pub(super) use kinds::Kind;
+pub(crate) use kinds::Kind;
 
 /// The metrics registry of a node. Clones refer to the same registry.
 #[derive(Clone)]

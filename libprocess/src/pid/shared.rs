@@ -17,7 +17,6 @@ use crate::mailbox::{self, Cell};
 use crate::node::Number;
 use crate::node::StoreRole;
 use crate::panic::Panic;
-use crate::routes::Routes;
 use crate::runner::Body;
 use crate::runtime::Wakeup;
 use crate::sync::waiters::Waiters;
@@ -63,10 +62,11 @@ pub(super) struct Extra {
     transitions: OnceBox<Transitions>,
 }
 
-/// The routes, links, waiters and exit hooks attached to an actor.
+/// The links, waiters and exit hooks attached to an actor.
 #[derive(Default)]
 pub(super) struct Attachments {
-    pub(super) routes: Option<Arc<Routes>>,
+    /// The state of an outer layer, such as HTTP routes. It may refer to the actor, so it is dropped at the exit.
+    pub(super) outer: Option<Arc<dyn Any + Send + Sync>>,
     linkers: HashMap<Upid, Arc<dyn AnyProcess>>,
     waiters: Waiters<Promise<()>>,
     exits: Waiters<Promise<Exit>>,
@@ -291,12 +291,8 @@ impl Shared {
                 Attachments { exit: Some(exit.clone()), ..Attachments::default() },
             )
         };
-        let Attachments { routes, linkers, mut waiters, mut exits, hooks, exit: _ } = attachments;
-        if let Some(routes) = routes
-            && let Err(panic) = panic::catch(|| routes.clear())
-        {
-            error!(pid = %self.upid(), panic = panic.text(), "an HTTP handler panicked in its destructor");
-        }
+        let Attachments { outer, linkers, mut waiters, mut exits, hooks, exit: _ } = attachments;
+        self.log_drop_panic(panic::catch(|| drop(outer)));
         if let Some(transitions) = self.transitions() {
             transitions.note_exit(self);
         }

@@ -44,7 +44,7 @@ pub(crate) struct Origin {
 
 /// The kind of a message, with its name or path.
 #[derive(Clone, Copy)]
-pub(super) enum Kind<'a> {
+pub(crate) enum Kind<'a> {
     Dispatch,
     Message(&'a str),
     #[cfg(feature = "http")]
@@ -93,7 +93,7 @@ impl Origin {
     }
 
     #[cfg(feature = "http")]
-    pub(super) fn of_request(context: Option<TraceContext>) -> Self {
+    pub(crate) fn of_request(context: Option<TraceContext>) -> Self {
         context.map_or_else(Self::here, Self::outside)
     }
 
@@ -122,7 +122,7 @@ impl Origin {
     }
 
     /// Creates the child span in which a process handles a message sent from this origin.
-    pub(super) fn child(&self, to: &Shared, kind: Kind<'_>) -> Self {
+    pub(crate) fn child(&self, to: &Shared, kind: Kind<'_>) -> Self {
         let context = TraceContext::child(self.context, &to.node);
         let (kind, name, path): (_, _, Option<&str>) = match kind {
             Kind::Dispatch => ("dispatch", None, None),

@@ -27,7 +27,7 @@ async fn nothing_is_captured_without_a_subscriber() {
     assert_eq!(context.scope(|| pid.ask(|_quiet, _cx| current())).await, Ok(None));
     assert_eq!(context.scope(|| node.run(async { current() })).await, Ok(None));
     let mut headers = crate::http::HeaderMap::new();
-    context.scope(|| http::add_to(&mut headers));
+    context.scope(|| crate::http::traceparent::add_to(&mut headers));
     assert!(headers.is_empty());
 }
 

@@ -197,7 +197,7 @@ impl Receiver {
             self.position.wait_for_older(sender.address()).await;
         }
         debug!(%from, id, name, bytes = body.len(), "received a message");
-        let trace = if trace::enabled() { trace::http::context(&head.headers) } else { None };
+        let trace = if trace::enabled() { crate::http::traceparent::context(&head.headers) } else { None };
         let incoming = Incoming { from, id, name, body };
         let delivery = match trace {
             Some(trace) => trace.scope(|| self.server.service.message(incoming)),

@@ -7,7 +7,7 @@ use crate::metrics::Described;
 
 /// The kind of a registered metric.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::metrics) enum Kind {
+pub(crate) enum Kind {
     Counter,
     Gauge,
     Timer {
@@ -18,19 +18,19 @@ pub(in crate::metrics) enum Kind {
 }
 
 impl Metrics {
-    /// Registers Prometheus metadata for use by [`text`](crate::metrics::text). If several entries match a
+    /// Registers Prometheus metadata for use by [`text`](crate::http::metrics::text). If several entries match a
     /// metric, the first one registered wins.
     pub fn describe(&self, table: &[Described]) {
         self.registry.described.lock().extend_from_slice(table);
     }
 
     /// Returns the registered Prometheus metadata.
-    pub(in crate::metrics) fn described(&self) -> Vec<Described> {
+    pub(crate) fn described(&self) -> Vec<Described> {
         self.registry.described.lock().clone()
     }
 
     /// Returns the kind of each registered metric, which excludes the system metrics.
-    pub(in crate::metrics) fn kinds(&self) -> BTreeMap<String, Kind> {
+    pub(crate) fn kinds(&self) -> BTreeMap<String, Kind> {
         let kind = |source: &Source| match source {
             Source::Counter(_) => Kind::Counter,
             Source::Gauge(_) | Source::Pull(_) | Source::PullLater(_) => Kind::Gauge,

@@ -26,7 +26,7 @@ struct Collected {
 impl Metrics {
     /// Returns the kinds and values of all metrics for an endpoint, as [`Metrics::snapshot`] collects them.
     /// The snapshot is taken as soon as the rate limit allows.
-    pub(in crate::metrics) async fn page(
+    pub(crate) async fn page(
         &self,
         timeout: Option<Duration>,
     ) -> (BTreeMap<String, Kind>, BTreeMap<String, f64>) {

@@ -1,12 +1,15 @@
-//! The `/metrics/snapshot` endpoint.
+//! The handlers of the built-in pages `/metrics` and `/metrics/snapshot`, for serving them elsewhere.
+
+mod prometheus;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use libprocess_stout::duration;
+pub use prometheus::text;
 
-use super::Metrics;
 use crate::http::{Reply, Request, Response};
+use crate::metrics::Metrics;
 
 /// Responds with a JSON object that maps the names of all metrics to their values.
 ///
@@ -31,13 +34,13 @@ pub fn snapshot(metrics: &Metrics, request: Request) -> Reply {
 /// # Errors
 ///
 /// Returns a 400 response if the parameter is not a duration.
-pub(super) fn timeout(request: &Request) -> Result<Option<Duration>, Response> {
+fn timeout(request: &Request) -> Result<Option<Duration>, Response> {
     let asked = request.query.get("timeout").map(duration::parse).transpose();
     asked.map_err(|error| Response::bad_request(format!("Invalid timeout parameter: {error}")))
 }
 
 /// Serializes a snapshot as a JSON object. Every number has a decimal point or an exponent.
-pub fn to_json(snapshot: &BTreeMap<String, f64>) -> String {
+fn to_json(snapshot: &BTreeMap<String, f64>) -> String {
     let finite = snapshot.iter().filter(|(_, value)| value.is_finite());
     let object: serde_json::Map<_, _> =
         finite.map(|(name, value)| (name.clone(), serde_json::Value::from(*value))).collect();

@@ -1,38 +1,20 @@
-//! Tracing of HTTP requests.
+//! The spans in which route handlers run.
 
 use std::sync::Arc;
 
 use futures::FutureExt;
 
-use super::origin::{Kind, Origin};
-use super::{TRACEPARENT, TraceContext, outgoing};
+use super::ActorHandler;
 use crate::Process;
-use crate::http::header::HeaderValue;
-use crate::http::{HeaderMap, Reply, Request};
+use crate::http::traceparent::context;
+use crate::http::{Reply, Request};
 use crate::pid::Shared;
-use crate::routes::ActorHandler;
-
-/// Returns the trace context from the headers. Returns `None` if there are several `traceparent` headers.
-pub(crate) fn context(headers: &HeaderMap) -> Option<TraceContext> {
-    let mut values = headers.get_all(TRACEPARENT).into_iter();
-    let context = TraceContext::from_bytes(values.next()?.as_bytes());
-    if values.next().is_some() { None } else { context }
-}
-
-/// Adds the `traceparent` header to a request, unless it already has one or tracing is disabled.
-pub(crate) fn add_to(headers: &mut HeaderMap) {
-    if let Some(context) = outgoing()
-        && !headers.contains_key(TRACEPARENT)
-        && let Ok(value) = HeaderValue::from_str(&context.to_string())
-    {
-        headers.insert(TRACEPARENT, value);
-    }
-}
+use crate::trace::{Kind, Origin};
 
 /// Wraps an in-process handler so that it runs in a child span of the request's trace context.
 #[cold]
 #[inline(never)]
-pub(crate) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -> ActorHandler<P> {
+pub(super) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -> ActorHandler<P> {
     let origin = Origin::of_request(context(&request.headers));
     Arc::new(move |process, cx, request| {
         let handled = origin.child(cx.shared(), Kind::Request(&request.path));
@@ -43,7 +25,7 @@ pub(crate) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -
 /// Runs a handler on the connection's task, outside its actor, in a child span of the request's trace context.
 #[cold]
 #[inline(never)]
-pub(crate) fn serve(process: &Shared, request: Box<Request>, handler: &dyn Fn(Request) -> Reply) -> Reply {
+pub(super) fn serve(process: &Shared, request: Box<Request>, handler: &dyn Fn(Request) -> Reply) -> Reply {
     let origin = Origin::of_request(context(&request.headers));
     let handled = origin.child(process, Kind::Request(&request.path));
     in_span(handled, || handler(*request))

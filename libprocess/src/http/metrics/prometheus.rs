@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use super::registry::Kind;
-use super::{Described, DescribedKind, Metrics, endpoint};
 use crate::http::{Reply, Request, Response};
+use crate::metrics::{Described, DescribedKind, Kind, Metrics};
 
 /// The text format that all Prometheus versions support.
 const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -36,7 +35,7 @@ const QUANTILES: [(&str, &str); 8] = [
 /// the minimum and 1 as the maximum; the sum and count cover all samples. The rate limit and
 /// `timeout=DURATION` work as they do for a snapshot.
 pub fn text(metrics: &Metrics, request: Request) -> Reply {
-    let timeout = match endpoint::timeout(&request) {
+    let timeout = match super::timeout(&request) {
         Ok(timeout) => timeout,
         Err(rejection) => return rejection.into(),
     };

@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use super::Context;
+use super::{ActorHandler, actor, spans};
 use crate::http::{Reply, Request, Response, Route};
 use crate::pid::AnyProcess;
-use crate::routes::ActorHandler;
-use crate::{Process, pid, trace};
+use crate::{Context, Process, trace};
 
 /// HTTP routes. Requires the `http` feature.
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
@@ -79,7 +78,7 @@ impl<P: Process> Context<P> {
         let pid = self.pid();
         let shared = Arc::downgrade(&pid.shared);
         let queue = move |request: Box<Request>| match shared.upgrade() {
-            Some(shared) => pid::request(&shared, Arc::clone(&handler), request),
+            Some(shared) => actor::request(&shared, Arc::clone(&handler), request),
             None => Response::not_found().into(),
         };
         pid.shared.add_route(route, true, Arc::new(queue));
@@ -105,7 +104,7 @@ impl<P: Process> Context<P> {
             if trace::enabled()
                 && let Some(shared) = shared.upgrade()
             {
-                return trace::http::serve(&shared, request, &handler);
+                return spans::serve(&shared, request, &handler);
             }
             handler(*request)
         };
