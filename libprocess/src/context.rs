@@ -321,7 +321,7 @@ fn report_exit(shared: &Shared, known: Option<Exit>) {
         None => Exit::Normal,
     };
     if take_abandoned_reply() {
-        shared.node.note_abandoned_work();
+        shared.note_lost_work();
     }
     shared.node.forget(shared);
     shared.ended(exit);

@@ -33,7 +33,8 @@
 //! # Idle actors
 //!
 //! An actor is idle if no message is queued for its key, no handler of such a message is running, and it owes no
-//! [deferred reply](Address::ask_future_timeout). Its own timers and tasks do not keep it running. An idle actor is
+//! deferred reply to a caller that still waits: of a local ask, a remote request or an HTTP request. Its own timers and
+//! tasks do not keep it running. An idle actor is
 //! [shut down](crate::Pid::shutdown) gracefully. A key without an actor or a handle uses no memory.
 //!
 //! # Many stops at once
@@ -43,11 +44,25 @@
 //! An idle actor keeps handling messages until its turn comes. The
 //! [guide](crate::guide::keyed_state) shows how to load and save state.
 //!
+//! # Full queues
+//!
+//! Up to 32,768 messages wait for a key, unless you set [another bound](KeyedBuilder::bounded). Beyond that, asks and
+//! [`send`](Address::send) wait for a place, and [`tell`](Address::tell) returns `false`. An ask that expires or is
+//! canceled frees its place at once, even behind a handler that is stuck.
+//!
 //! # Failed starts
 //!
-//! If an actor exits before it takes a message, the start is repeated after a [backoff](KeyedBuilder::backoff). After
-//! [five attempts](KeyedBuilder::start_attempts), the queued messages become [dead letters](crate::DeadLetter), and
-//! their asks fail with the cause. The next message starts over.
+//! A start fails if the actor exits before it takes a message, or if it takes longer than 30 seconds. That time is
+//! extended, up to 30 minutes, while many starts wait in line for a store that makes progress. A failed start is repeated
+//! after a [backoff](KeyedBuilder::backoff) for as long as messages wait, so an outage of the store drops none.
+//!
+//! | A queued message of | Waits |
+//! |---|---|
+//! | `tell` or `send` | until the actor has started |
+//! | an ask with a timeout, local or remote | as long as another attempt begins before its deadline |
+//! | a plain ask | likewise, with a deadline 30 seconds after the first failed start that it has waited for |
+//!
+//! The error of such an ask names the cause of the last failure, and says that the handler has not run.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -63,6 +78,9 @@ use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, ChildSpec, Shutdown};
 use crate::workers::{AnyManaged, Factory, Lifetime, Managed, Settings, WorkQueue};
 use crate::{Address, Exit, Future, Node, Process};
+
+/// Half of the remote requests that a node takes, so that one key cannot use them all.
+const QUEUED_MAX: usize = 1 << 15;
 
 type Create<K, P> = Box<dyn Fn(&K) -> P + Send + Sync>;
 type OnUncleanExit<K> = Box<dyn Fn(&K, &Exit) + Send + Sync>;
@@ -107,7 +125,8 @@ impl<K: Key, P: Process> Keyed<K, P> {
         idle_timeout: Duration,
         create: impl Fn(&K) -> P + Send + Sync + 'static,
     ) -> KeyedBuilder<K, P> {
-        let settings = Settings::new(1, Lifetime::UntilIdleFor(idle_timeout));
+        let mut settings = Settings::new(1, Lifetime::UntilIdleFor(idle_timeout));
+        settings.bound = Some(Bound::wait(QUEUED_MAX));
         KeyedBuilder { create: Box::new(create), on_unclean_exit: None, settings }
     }
 
@@ -147,8 +166,8 @@ impl<K: Key, P: Process> Keyed<K, P> {
 
     /// Rejects new messages, and stops all actors after they have handled the queued ones. Deferred replies get half
     /// of the timeout. The future completes when they have stopped, or when the
-    /// [shutdown timeout](KeyedBuilder::shutdown) has expired. It fails if an [`on_stop`](Process::on_stop) has failed,
-    /// if an actor has failed meanwhile, or if the timeout has cut off an actor or a queued message.
+    /// [shutdown timeout](KeyedBuilder::shutdown) has expired. It fails if anything was lost meanwhile: an actor has
+    /// exited without completing [`on_stop`](Process::on_stop), or a queued message or a reply was dropped.
     pub fn shutdown(&self) -> Future<()> {
         self.0.managed.shutdown()
     }
@@ -161,7 +180,7 @@ impl<K: Key, P: Process> Keyed<K, P> {
 }
 
 impl<K: Key, P: Process> KeyedBuilder<K, P> {
-    /// Limits the number of queued messages of each key. By default there is no limit.
+    /// Sets the limit on the queued messages of each key. The default is `Bound::wait(32_768)`.
     pub fn bounded(mut self, bound: Bound) -> Self {
         self.settings.bound = Some(bound);
         self
@@ -178,8 +197,8 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
         self
     }
 
-    /// Cancels an [`on_start`](Process::on_start) that takes longer, which counts as a failed start. By default there
-    /// is no limit, so a start that hangs blocks its key.
+    /// Sets a fixed limit on [`on_start`](Process::on_start), in place of the [default](self#failed-starts) of 30
+    /// seconds. A start that takes longer is canceled, and has failed.
     pub fn start_timeout(mut self, timeout: Duration) -> Self {
         self.settings.start_timeout = Some(timeout);
         self
@@ -209,8 +228,6 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
 
     /// Sets a hook for each actor that has started and then exits without completing [`on_stop`](Process::on_stop), so
     /// that its unsaved state is lost. It runs before the successor starts, and must return quickly.
-    ///
-    /// With a hook, a handler that fails during [`Node::shutdown_gracefully`] also makes that return `false`.
     pub fn on_unclean_exit(mut self, hook: impl Fn(&K, &Exit) + Send + Sync + 'static) -> Self {
         self.on_unclean_exit = Some(Box::new(hook));
         self
@@ -222,10 +239,10 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
         self
     }
 
-    /// Sets after how many consecutive failed starts the queued messages of a key are dropped. The default is five.
-    /// With `u32::MAX`, they wait until the actor starts.
+    /// Gives up on a key after this many consecutive failed starts, for keys that may never be able to start. Its queued
+    /// messages become [dead letters](crate::DeadLetter), and the next one starts over. By default there is no limit.
     pub fn start_attempts(mut self, attempts: u32) -> Self {
-        self.settings.start_attempts = attempts;
+        self.settings.start_attempts = Some(attempts);
         self
     }
 
@@ -274,10 +291,6 @@ impl<K: Key, P: Process> Factory<P> for KeyFactory<K, P> {
 
     fn create(&self) -> P {
         (self.keyed.create)(&self.key)
-    }
-
-    fn reports_unclean_exits(&self) -> bool {
-        self.keyed.on_unclean_exit.is_some()
     }
 
     fn exited_uncleanly(&self, exit: &Exit) {

@@ -26,9 +26,8 @@
 //! Workers that wait should use [async handlers](crate::AsyncHandler). If their handlers block, as with a synchronous
 //! database client, mark the pool as [`blocking`](PoolBuilder::blocking).
 //!
-//! If a worker exits before it takes a message, its start is repeated after a [backoff](PoolBuilder::backoff). If no
-//! worker is running after [five attempts](PoolBuilder::start_attempts), the queued messages become
-//! [dead letters](crate::DeadLetter), and their asks fail with the cause. The next message starts over.
+//! A start that fails, or takes longer than 30 seconds, is repeated after a [backoff](PoolBuilder::backoff). While no
+//! worker runs, messages wait [as they do for a key](crate::keyed#failed-starts).
 
 use std::fmt;
 use std::sync::Arc;
@@ -67,7 +66,10 @@ impl<P: Process> Pool<P> {
         PoolBuilder { factory: PoolFactory(Box::new(create)), settings }
     }
 
-    /// Returns a future that completes when all workers have started, and fails if one of them cannot.
+    /// Returns a future that completes when a worker runs, and each of the others has started or has failed once.
+    ///
+    /// It fails with the cause if all starts have failed for 30 seconds. The pool goes on trying, and a later call
+    /// succeeds once a worker has started.
     pub fn started(&self) -> Future<()> {
         self.managed.started()
     }
@@ -79,8 +81,8 @@ impl<P: Process> Pool<P> {
 
     /// Rejects new messages, and stops the workers after they have handled the queued ones. Deferred replies get half
     /// of the timeout. The future completes when they have stopped, or when the
-    /// [shutdown timeout](PoolBuilder::shutdown) has expired. It fails if an [`on_stop`](Process::on_stop) has failed
-    /// or was cut off, or if the timeout drops a queued message other than an ask with a timeout, which reports that itself.
+    /// [shutdown timeout](PoolBuilder::shutdown) has expired. It fails if anything was lost meanwhile: a worker has
+    /// exited without completing [`on_stop`](Process::on_stop), or a queued message or a reply was dropped.
     pub fn shutdown(&self) -> Future<()> {
         self.managed.shutdown()
     }
@@ -100,8 +102,8 @@ impl<P: Process> PoolBuilder<P> {
         self
     }
 
-    /// Cancels an [`on_start`](Process::on_start) that takes longer, which counts as a failed start. By default there
-    /// is no limit.
+    /// Cancels an [`on_start`](Process::on_start) that takes longer, which counts as a failed start. The default is
+    /// 30 seconds.
     pub fn start_timeout(mut self, timeout: Duration) -> Self {
         self.settings.start_timeout = Some(timeout);
         self
@@ -120,10 +122,10 @@ impl<P: Process> PoolBuilder<P> {
         self
     }
 
-    /// Sets after how many consecutive failed starts the pool gives up on a worker. The default is five. With
-    /// `u32::MAX`, messages wait until a worker starts.
+    /// Gives up on a worker after this many consecutive failed starts. If no other runs, the queued messages become
+    /// [dead letters](crate::DeadLetter). The next message starts over. By default there is no limit.
     pub fn start_attempts(mut self, attempts: u32) -> Self {
-        self.settings.start_attempts = attempts;
+        self.settings.start_attempts = Some(attempts);
         self
     }
 
@@ -136,8 +138,9 @@ impl<P: Process> PoolBuilder<P> {
 
     /// Like [`PoolBuilder::spawn`], but also returns a child for a [supervisor](crate::supervision) on `node`. The
     /// workers then start after the children before it, such as a database connection, and stop before them. The
-    /// children after it wait until the pool has [started](Pool::started). While the supervisor restarts the pool,
-    /// messages wait and subscriptions stay.
+    /// children after it wait until the pool has [started](Pool::started), or with
+    /// [`OneForOne`](crate::supervision::Strategy::OneForOne) until that has failed. While the supervisor restarts the
+    /// pool, messages wait and subscriptions stay.
     pub fn supervised(self, node: &Node, name: &str) -> (Pool<P>, ChildSpec<impl Process + use<P>>) {
         let pool = self.build(node);
         let child = pool.managed.child_spec(name, Some(Arc::clone(&pool.queue)));

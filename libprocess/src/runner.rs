@@ -272,14 +272,14 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
         if let Some(failure) = cx.exit() {
             log_failure(cell, failure);
             note_failure::<P>(cell, Some(failure));
-            if cell.lifecycle.stage() == Stage::Stopping {
-                cell.node.note_abandoned_work();
-            }
         }
     }
     cell.log_drop_panic(canceled);
     let lost = inbox.close(|panic| cell.log_drop_panic(Err(panic)));
     (0..lost).for_each(|_| cell.dead_letter(DeadLetterReason::Terminated));
+    if lost > 0 || has_missed_stop_hook::<P>(cell.lifecycle.stage()) {
+        cell.note_lost_work();
+    }
     cell.log_drop_panic(panic::catch(|| place.clear()));
     let panicked = panicked.map(|panic| (panic, Arc::clone(turn.cell())));
     cleanup::free(turn.end());
@@ -290,6 +290,15 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
     if let Some((panic, cell)) = panicked {
         cell.node.runtime().panicked(Some(cell.upid()), panic.text());
     }
+}
+
+/// Returns whether an actor that exits in this stage has started, and has not completed an `on_stop` of its own.
+fn has_missed_stop_hook<P: Process>(stage: Stage) -> bool {
+    // The future of the default hook has no size, unlike that of any `async fn`.
+    fn has_size<P: 'static, F>(_hook: fn(&'static mut P, &'static mut Context<P>) -> F) -> bool {
+        size_of::<F>() > 0
+    }
+    stage == Stage::Stopping || stage == Stage::Running && has_size(P::on_stop)
 }
 
 fn note_failure<P: Process>(process: &Shared, failure: Option<&Exit>) {

@@ -2,9 +2,10 @@
 //!
 //! A [`Supervisor`] is an actor that manages child actors. It starts its children in order, creating each one
 //! with a closure. When a child exits, the supervisor restarts it, and possibly others, according to its
-//! [`Strategy`]. A [`Backoff`] delays the restart of a child that keeps failing. If there are too many
-//! restarts within a period, the supervisor stops its children in reverse order and fails with
-//! [`TooManyRestarts`], which escalates the problem to its own supervisor or monitors.
+//! [`Strategy`]. A [`Backoff`] delays the restart of a child that keeps failing, so the child runs again after
+//! an outage of any length. If you set a [restart limit](Supervisor::intensity) and it is exceeded, the supervisor
+//! stops its children in reverse order and fails with [`TooManyRestarts`], which escalates the problem to its own
+//! supervisor or monitors.
 //!
 //! A child keeps its id, and therefore its address, across restarts. A [`Pid`](crate::Pid) refers to one
 //! instance and is useless once that instance terminates, whereas a [`Child`] always refers to the current
@@ -13,9 +14,7 @@
 //! # Examples
 //!
 //! ```
-//! use std::time::Duration;
-//!
-//! use libprocess::supervision::{Backoff, ChildSpec, Restart, Strategy, Supervisor};
+//! use libprocess::supervision::{ChildSpec, Restart, Strategy, Supervisor};
 //! use libprocess::{Node, Process};
 //!
 //! #[derive(Default)]
@@ -32,11 +31,7 @@
 //! let cleaner = ChildSpec::new("cleaner", || Cleaner).restart(Restart::Transient);
 //! let handle = store.handle();
 //!
-//! let supervisor = Supervisor::new(Strategy::RestForOne)
-//!     .intensity(5, Duration::from_secs(10))
-//!     .backoff(Backoff::exponential(Duration::from_millis(1), Duration::from_secs(1)))
-//!     .child(store)
-//!     .child(cleaner);
+//! let supervisor = Supervisor::new(Strategy::RestForOne).child(store).child(cleaner);
 //! let supervisor = node.spawn_as("supervisor", supervisor)?;
 //!
 //! let first = handle.up().await?;
@@ -48,7 +43,7 @@
 //!
 //! // Stop the children in reverse order, and then the supervisor.
 //! supervisor.shutdown();
-//! supervisor.wait().await?;
+//! assert!(supervisor.exit().await?.is_normal());
 //! assert_eq!(handle.pid(), None);
 //! # Ok(()) })
 //! # }
@@ -88,8 +83,9 @@
 //!
 //! A child that fails to start is restarted like any other. With [`Strategy::OneForOne`], the later children do not
 //! wait for its backoff. [`Pid::started`](crate::Pid::started) on a supervisor completes when all of its children have
-//! started. It fails if one of them cannot: the child is not restarted, or has used up the
-//! [restart limit](Supervisor::intensity) without starting once, however long that took.
+//! started. It fails with the cause if one of them is not restarted, or has kept failing for 30 seconds without starting
+//! once. With a [restart limit](Supervisor::intensity), that many restarts take the place of the 30 seconds. The
+//! supervisor goes on trying, and a later call succeeds once the child has started.
 //!
 //! A child that is [added later](Supervisor::start_child) does not hold back the next one.
 //!
@@ -102,6 +98,10 @@
 //! subtree before the next sibling is stopped. Calling [`Pid::terminate`](crate::Pid::terminate) on a
 //! supervisor terminates the whole tree immediately, without waiting.
 //!
+//! After a shutdown, the supervisor's [exit reason](crate::Pid::exit) is normal only if nothing was lost. It is a
+//! failure that names the child if one has failed, if its [`on_stop`](crate::Process::on_stop) was skipped or cut off,
+//! or if it has lost a queued message or a reply.
+//!
 //! For an actor per user or session, see [`keyed`](crate::keyed), and for interchangeable workers,
 //! [`pool`](crate::pool).
 
@@ -110,6 +110,7 @@ mod child;
 mod error;
 mod handle;
 mod kept_mailbox;
+mod pace;
 mod plan;
 mod spec;
 mod supervisor;
@@ -123,6 +124,7 @@ pub use child::Child;
 pub(crate) use error::StartFailed;
 pub use error::TooManyRestarts;
 pub use handle::Handle;
+pub(crate) use pace::START_PATIENCE;
 pub use spec::ChildSpec;
 pub use supervisor::{ChildState, Supervisor};
 

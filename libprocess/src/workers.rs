@@ -26,6 +26,8 @@ pub(crate) use managed::Managed;
 pub(crate) use queue::WorkQueue;
 pub(crate) use registry::{AnyManaged, Managers};
 
+const START_TIMEOUT: Duration = Duration::from_secs(30);
+
 /// The settings of all queues of one manager.
 #[derive(Debug, Clone)]
 pub(crate) struct Settings {
@@ -35,13 +37,14 @@ pub(crate) struct Settings {
     pub(crate) bound: Option<Bound>,
     /// `None` for the default timeout, which applies only while the workers make no progress.
     pub(crate) shutdown: Option<Shutdown>,
+    /// `None` for [`START_TIMEOUT`], which is extended while starts wait in line.
     pub(crate) start_timeout: Option<Duration>,
     /// The limit on the workers of all queues together.
     pub(crate) workers_max: Option<usize>,
     pub(crate) stops_max: usize,
     pub(crate) threads: Option<Arc<BlockingThreads>>,
     pub(crate) backoff: Backoff,
-    pub(crate) start_attempts: u32,
+    pub(crate) start_attempts: Option<u32>,
 }
 
 /// How long a worker runs.
@@ -54,7 +57,6 @@ pub(crate) enum Lifetime {
 
 impl Settings {
     pub(crate) fn new(size: usize, lifetime: Lifetime) -> Self {
-        let backoff = Backoff::exponential(Duration::from_millis(100), Duration::from_secs(10));
         Self {
             size,
             lifetime,
@@ -64,9 +66,17 @@ impl Settings {
             workers_max: None,
             stops_max: usize::MAX,
             threads: None,
-            backoff,
-            start_attempts: 5,
+            backoff: Backoff::default(),
+            start_attempts: None,
         }
+    }
+
+    fn is_keyed(&self) -> bool {
+        self.lifetime != Lifetime::Permanent
+    }
+
+    fn start_timeout(&self) -> Duration {
+        self.start_timeout.unwrap_or(START_TIMEOUT)
     }
 
     fn shutdown_timeout(&self) -> Option<Duration> {
@@ -84,8 +94,4 @@ pub(crate) trait Factory<P>: Send + Sync {
     fn create(&self) -> P;
     /// Called when a worker that had started has exited without completing `on_stop`.
     fn exited_uncleanly(&self, _exit: &Exit) {}
-    /// Returns whether the program treats every such exit as a loss of state.
-    fn reports_unclean_exits(&self) -> bool {
-        false
-    }
 }

@@ -56,9 +56,9 @@ impl<P> Backlog<P> {
         }
     }
 
-    /// Returns whether a message is queued other than an ask with a timeout, which tells its caller if it never runs.
-    pub(crate) fn has_untracked(&self) -> bool {
-        self.entries.iter().any(|entry| entry.ticket.is_none())
+    /// Returns the number of messages that have not been withdrawn.
+    pub(crate) fn awaited(&self) -> usize {
+        self.entries.iter().filter(|entry| !entry.is_withdrawn()).count()
     }
 
     pub(crate) fn len(&self) -> usize {

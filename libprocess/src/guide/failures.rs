@@ -29,13 +29,14 @@
 //!
 //! Usually the best way to handle a failure is to restart from a known good state. A
 //! [supervisor](crate::supervision) starts each child after the previous one has started, and restarts them when they exit, following
-//! a strategy that describes how they depend on each other. It backs off after repeated failures and
-//! eventually fails itself, which escalates the problem to its own supervisor.
+//! a strategy that describes how they depend on each other. The first restart is immediate. After that it backs off, up to
+//! ten seconds, and keeps trying. With a [restart limit](crate::supervision::Supervisor::intensity) it eventually fails
+//! itself, which escalates the problem to its own supervisor.
 //!
 //! ```
 //! use std::time::Duration;
 //!
-//! use libprocess::supervision::{Backoff, ChildSpec, Strategy, Supervisor};
+//! use libprocess::supervision::{ChildSpec, Strategy, Supervisor};
 //! use libprocess::{Clock, Node, Process, Time};
 //!
 //! #[derive(Default)]
@@ -50,28 +51,29 @@
 //! let node = Node::builder().clock(clock.clone()).start().await?;
 //! let spec = ChildSpec::new("cache", Cache::default);
 //! let cache = spec.handle();
-//! let second = Duration::from_secs(1);
-//! let backoff = Backoff::exponential(second, 60 * second);
-//! let supervisor = Supervisor::new(Strategy::OneForOne).backoff(backoff).child(spec);
+//! let supervisor = Supervisor::new(Strategy::OneForOne).child(spec);
 //! node.spawn(supervisor).started().await?; // Fails if a child cannot start.
 //!
-//! let first = cache.up().await?;
-//! first.tell(|cache, _cx| cache.entries.push("bad"));
-//! first.tell(|_cache, _cx| panic!("an entry is bad"));
-//! clock.settle().await;
-//! assert_eq!(cache.pid(), None, "the restart is delayed by one second");
-//! clock.advance(second).await;
+//! for _ in 0..2 {
+//!     cache.tell(|cache, _cx| cache.entries.push("bad"));
+//!     cache.tell(|_cache, _cx| panic!("an entry is bad"));
+//!     clock.settle().await;
+//! }
+//! assert_eq!(cache.pid(), None, "the second restart is delayed");
+//! clock.advance(Duration::from_millis(100)).await;
 //! assert_eq!(cache.ask(|cache, _cx| cache.entries.len()).await?, 0);
 //! # Ok(()) })
 //! # }
 //! ```
 //!
-//! To have queued messages survive a restart, use [`keep_mailbox`](crate::supervision::ChildSpec::keep_mailbox).
+//! Between two instances, `tell` returns `false` and asks fail. To have messages wait for the next one, use
+//! [`keep_mailbox`](crate::supervision::ChildSpec::keep_mailbox).
 //!
 //! # Graceful shutdown
 //!
 //! [`Node::shutdown_gracefully`](crate::Node::shutdown_gracefully) rejects new requests, lets the actors handle
 //! their queued messages and send the replies that they owe, and runs their shutdown hooks, all within a timeout. It returns
-//! `false` if that expired, or if a reply or a kept message was lost. [`Pid::shutdown`](crate::Pid::shutdown)
-//! stops one actor or supervision tree. [`Node::shutdown`](crate::Node::shutdown) and
+//! `false` if that expired or if anything was lost: a stop hook failed, was skipped or was cut off, or a queued message or
+//! a reply was dropped. [`Pid::shutdown`](crate::Pid::shutdown) stops one actor or supervision tree, and a supervisor's
+//! [exit reason](crate::Pid::exit) reports the same losses. [`Node::shutdown`](crate::Node::shutdown) and
 //! [`Pid::terminate`](crate::Pid::terminate) drop queued messages instead.

@@ -45,7 +45,6 @@
 //! let create = move |user: &u64| Cart { user: *user, items: 0, store: store.clone() };
 //! let (carts, carts_child) = Keyed::builder(Duration::from_secs(600), create)
 //!     .max_active(10_000)
-//!     .start_timeout(Duration::from_secs(30))
 //!     .on_unclean_exit(|user, exit| eprintln!("cart {user} was not saved: {exit:?}"))
 //!     .supervised(&node, "carts");
 //! node.spawn(Supervisor::new(Strategy::OneForOne).child(store_child).child(carts_child)).started().await?;
@@ -59,13 +58,19 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
 //! ```
 //!
+//! # When the store is down
+//!
+//! A load that fails, or hangs for 30 seconds, is [repeated](crate::keyed#failed-starts) for as long as messages wait.
+//! Tells stay queued until the store is back. An ask waits until its deadline, or for about 30 seconds if it has none,
+//! and then fails with the cause; its handler has not run. A key's queue holds
+//! [32,768 messages](crate::keyed#full-queues).
+//!
 //! # When a save can be lost
 //!
 //! Stops are [paced](crate::keyed#many-stops-at-once), so a slow store loses nothing when many keys go idle together.
 //! The changes since the last save are lost if a handler panics, if `on_stop` fails or stalls, or if the program is killed.
 //! While the program runs, each loss is passed to [`on_unclean_exit`](crate::keyed::KeyedBuilder::on_unclean_exit) and
-//! counted in a [metric](super::observability), and a shutdown in which it happens does not report success. For a handler that
-//! fails, the node's shutdown reports this only if the hook is set.
+//! counted in a [metric](super::observability), and a shutdown in which it happens does not report success.
 //!
 //! If a reply must mean that a change is durable, save it in an [async handler](super::messages#async-handlers) before
 //! you return.
@@ -75,6 +80,4 @@
 //! | Setting | Without it |
 //! |---|---|
 //! | [`max_active`](crate::keyed::KeyedBuilder::max_active) | memory grows with the keys used within the idle timeout |
-//! | [`start_timeout`](crate::keyed::KeyedBuilder::start_timeout) | a load that hangs blocks its key |
-//! | [`bounded`](crate::keyed::KeyedBuilder::bounded) | the queue of a slow key grows without limit |
 //! | [`blocking_threads`](crate::keyed::KeyedBuilder::blocking_threads) | a synchronous database client delays other actors |

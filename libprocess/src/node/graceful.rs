@@ -34,7 +34,7 @@ pub(super) struct Drain {
     draining: watch::Sender<bool>,
     /// The same for deferred replies. Its value has no meaning.
     replies: watch::Sender<bool>,
-    /// Whether a reply, a kept message or the stop of an actor has been abandoned since then.
+    /// Whether a reply, a queued message or the stop of an actor has been abandoned since then.
     has_abandoned_work: AtomicBool,
     stop_deadline: Mutex<Option<Time>>,
     handovers: Mutex<Vec<Handover>>,
@@ -60,11 +60,11 @@ impl Node {
     /// the node's clock first, or if work was abandoned:
     ///
     /// * A [handover](Node::add_handover) failed or panicked.
-    /// * An actor stopped without sending a reply that a caller was waiting for.
-    /// * A child exceeded its shutdown timeout, an actor's `on_stop` failed, or a keyed actor with a
-    ///   [hook for unclean exits](crate::keyed::KeyedBuilder::on_unclean_exit) failed.
-    /// * A [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed) or
-    ///   [pool](crate::pool) lost a message.
+    /// * An actor's [`on_stop`](crate::Process::on_stop) failed or was cut off, or was skipped because the actor failed
+    ///   or was terminated.
+    /// * A [keyed actor](crate::keyed) or a worker of a [pool](crate::pool) failed, or a child exceeded its shutdown
+    ///   timeout.
+    /// * A queued message was dropped, or an actor stopped without sending a reply that a caller was waiting for.
     ///
     /// The shutdown has four steps:
     ///
@@ -113,7 +113,7 @@ impl Node {
             node.shutdown_within(Some(STUCK_AFTER)).await;
             let has_abandoned_work = node.inner.drain.has_abandoned_work.load(Ordering::Acquire);
             if stopped && has_abandoned_work {
-                warn!("graceful shutdown abandoned a reply, a kept message or the stop of an actor");
+                warn!("graceful shutdown abandoned a reply, a queued message or the stop of an actor");
             }
             stopped && !has_abandoned_work
         });

@@ -129,7 +129,9 @@ impl StopLimit {
     fn terminate_late(&self, actor: Arc<dyn AnyProcess>) {
         let (pid, key, timeout) = (actor.shared().upid(), actor.shared().key(), self.timeout);
         warn!(%pid, key, ?timeout, "terminating a process that exceeded its shutdown timeout");
-        actor.shared().node.note_abandoned_work();
+        if actor.shared().lifecycle.stage() >= Stage::Running {
+            actor.shared().note_lost_work();
+        }
         actor.terminate();
     }
 

@@ -3,7 +3,8 @@
 //! A stop that waits behind others for the store is slow but not stuck. Its timeout therefore runs from the end of the
 //! last stop that began no later than itself. Stops that take turns at the store all end late, so while any
 //! stop hook on the node gets ahead, the timeout is also multiplied by the number of stops that run there. The starts
-//! of keyed actors count like stops, since they load from the same store.
+//! of keyed actors count like stops, since they load from the same store. Their timeout is multiplied in the same way,
+//! until a later start has succeeded.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -43,12 +44,14 @@ impl Drop for RunningStart {
 pub(crate) struct StopProgress {
     /// When the successful stops began and ended. Both times increase from front to back.
     ended: Mutex<VecDeque<(Time, Time)>>,
+    /// When the youngest start that has succeeded began.
+    youngest_start: Mutex<Time>,
     node: Arc<RunningStops>,
 }
 
 impl StopProgress {
     pub(crate) fn new(node: Arc<RunningStops>) -> Self {
-        Self { ended: Mutex::default(), node }
+        Self { ended: Mutex::default(), youngest_start: Mutex::default(), node }
     }
 
     pub(super) fn note_begin(&self) {
@@ -99,6 +102,17 @@ impl StopProgress {
         let while_silent = timeout.saturating_sub(now - since.max(latest).min(now));
         let left = while_shared.min(while_silent);
         (!left.is_zero()).then_some(left)
+    }
+
+    pub(super) fn note_started(&self, began: Time) {
+        let mut youngest = self.youngest_start.lock();
+        *youngest = began.max(*youngest);
+    }
+
+    /// Like [`StopProgress::next_check`], for a start. One that has been overtaken does not wait in line.
+    pub(super) fn next_start_check(&self, began: Time, now: Time, timeout: Duration) -> Option<Duration> {
+        let is_overtaken = *self.youngest_start.lock() > began;
+        self.next_check(began, now, timeout, self.running()).filter(|_| !is_overtaken)
     }
 
     pub(super) fn record(&self, began: Time, now: Time, timeout: Duration) {

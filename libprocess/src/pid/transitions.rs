@@ -1,9 +1,11 @@
 //! The start and stop of an actor that a supervisor watches.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use parking_lot::Mutex;
+use libprocess_stout::Time;
+use parking_lot::{Mutex, MutexGuard};
 use tracing::warn;
 
 use super::lineage::Lineage;
@@ -22,6 +24,7 @@ const SLOW_START: Duration = Duration::from_secs(10);
 pub(crate) struct Transitions {
     state: Mutex<State>,
     supervised: OnceLock<Supervised>,
+    has_lost_work: AtomicBool,
 }
 
 /// How a supervisor, a pool or a keyed actor runs one actor.
@@ -31,6 +34,8 @@ pub(crate) struct Supervision {
     /// See [`Lineage::keyed`].
     pub(crate) keyed: Option<usize>,
     pub(crate) start_timeout: Option<Duration>,
+    /// Present if other starts extend that timeout.
+    pub(crate) start_progress: Option<Arc<StopProgress>>,
     pub(crate) shutdown_timeout: Option<Duration>,
     pub(crate) stop_progress: Option<Arc<StopProgress>>,
     /// The queue from which it takes its messages.
@@ -83,6 +88,20 @@ impl Shared {
         self.supervised().filter(|_| !BlockingThreads::is_current())?.settings.threads.clone()
     }
 
+    /// Records that the exiting actor has lost its state, a message or a reply, for any shutdown that it is part of.
+    #[cold]
+    pub(crate) fn note_lost_work(&self) {
+        self.node.note_abandoned_work();
+        if let Some(transitions) = self.transitions() {
+            transitions.has_lost_work.store(true, Ordering::Release);
+        }
+    }
+
+    /// Returns whether a supervised actor has done so.
+    pub(crate) fn has_lost_work(&self) -> bool {
+        self.transitions().is_some_and(|transitions| transitions.has_lost_work.load(Ordering::Acquire))
+    }
+
     /// Starts the shutdown timeout of a supervised actor.
     pub(crate) fn note_stopping(&self) {
         if let Some(transitions) = self.transitions() {
@@ -108,17 +127,20 @@ struct State {
     on_finish: Waiters<Promise<()>>,
     /// The timers of a start that waits.
     start_timers: Vec<Timer>,
+    waiting_since: Option<Time>,
     has_start_timed_out: bool,
     /// Whether the supervisor has stopped the actor in order to start it again.
     is_restarting: bool,
 }
 
-#[derive(Default)]
-enum Start {
+#[derive(Default, Clone)]
+pub(crate) enum Start {
     /// The start has not had to wait for anything so far.
     #[default]
     Running,
     Waiting,
+    /// An extended start that keeps failing for this reason, and may still succeed.
+    Overdue(Failure),
     /// Abandoned if the actor exited first.
     Finished(Result<(), FutureError>),
 }
@@ -132,14 +154,15 @@ impl Transitions {
     /// Records that the start waits for something asynchronous.
     pub(crate) fn note_waiting(&self) {
         let mut state = self.state.lock();
-        if !state.is_extended {
-            if let (Start::Running, Some(supervised)) = (&state.start, self.supervised.get()) {
-                state.start_timers = supervised.watch_start();
-            }
-            let waiter = state.enter_waiting();
-            drop(state);
-            complete(waiter);
+        if state.is_extended {
+            return;
         }
+        if let Some(supervised) = self.supervised.get() {
+            supervised.note_start_waits(&mut state);
+        }
+        let waiter = state.enter_waiting();
+        drop(state);
+        complete(waiter);
     }
 
     /// Records that `on_start` has succeeded.
@@ -150,6 +173,10 @@ impl Transitions {
             drop(state);
             complete(waiter);
         } else {
+            let progress = self.supervised.get().and_then(|it| it.settings.start_progress.as_ref());
+            if let Some((progress, began)) = progress.zip(state.waiting_since) {
+                progress.note_started(began);
+            }
             drop(state);
             self.finish_start(Ok(()));
         }
@@ -157,7 +184,12 @@ impl Transitions {
 
     /// Sets the outcome of the start, unless it has one.
     pub(crate) fn finish_start(&self, outcome: Result<(), Failure>) {
-        self.finish(&outcome.map_err(FutureError::Failed));
+        self.report(&Start::Finished(outcome.map_err(FutureError::Failed)));
+    }
+
+    /// Fails those who wait for the start, although it goes on.
+    pub(crate) fn note_overdue(&self, failure: Failure) {
+        self.report(&Start::Overdue(failure));
     }
 
     /// Records that the actor has exited.
@@ -165,15 +197,16 @@ impl Transitions {
         if let Some(limit) = self.stop_limit() {
             limit.note_exit(actor);
         }
-        self.finish(&Err(FutureError::Abandoned));
+        self.report(&Start::Finished(Err(FutureError::Abandoned)));
     }
 
-    fn finish(&self, outcome: &Result<(), FutureError>) {
+    fn report(&self, start: &Start) {
+        let Some(outcome) = start.outcome() else { return };
         let mut state = self.state.lock();
         if matches!(state.start, Start::Finished(_)) {
             return;
         }
-        state.start = Start::Finished(outcome.clone());
+        let _before = std::mem::replace(&mut state.start, start.clone());
         let on_wait = state.on_wait.take();
         let on_finish = state.on_finish.take_all();
         let timers = std::mem::take(&mut state.start_timers);
@@ -194,25 +227,24 @@ impl Transitions {
         future
     }
 
-    /// Returns the outcome of the start, if it has finished.
-    pub(crate) fn start_outcome(&self) -> Option<Result<(), FutureError>> {
-        match &self.state.lock().start {
-            Start::Finished(outcome) => Some(outcome.clone()),
-            Start::Running | Start::Waiting => None,
-        }
+    pub(crate) fn has_started(&self) -> bool {
+        matches!(self.state.lock().start, Start::Finished(Ok(())))
     }
 
     /// Returns a future of the outcome of the start.
     pub(crate) fn start_finished(&self) -> Future<()> {
-        let mut state = self.state.lock();
-        if let Start::Finished(outcome) = &state.start {
-            return Future::from(outcome.clone());
+        let state = self.state.lock();
+        state.start.outcome().map_or_else(|| next_report(state), Future::from)
+    }
+
+    /// Returns the state of the start. Unless it has finished, `changed` is called with its next report.
+    pub(crate) fn watch_start(&self, changed: impl FnOnce() + Send + 'static) -> Start {
+        let state = self.state.lock();
+        let start = state.start.clone();
+        if !matches!(start, Start::Finished(_)) {
+            next_report(state).on_any(|_| changed());
         }
-        let (promise, future) = Promise::watching();
-        let canceled = state.on_finish.push(promise);
-        drop(state);
-        canceled.into_iter().for_each(Promise::discard);
-        future
+        start
     }
 
     pub(crate) fn has_start_timed_out(&self) -> bool {
@@ -251,15 +283,45 @@ impl Transitions {
     }
 }
 
+impl Start {
+    fn outcome(&self) -> Option<Result<(), FutureError>> {
+        match self {
+            Self::Running | Self::Waiting => None,
+            Self::Overdue(failure) => Some(Err(FutureError::Failed(failure.clone()))),
+            Self::Finished(outcome) => Some(outcome.clone()),
+        }
+    }
+}
+
+fn next_report(mut state: MutexGuard<'_, State>) -> Future<()> {
+    let (promise, future) = Promise::watching();
+    let canceled = state.on_finish.push(promise);
+    drop(state);
+    canceled.into_iter().for_each(Promise::discard);
+    future
+}
+
 impl Supervised {
-    fn watch_start(&self) -> Vec<Timer> {
-        let Some(actor) = self.actor.upgrade() else { return Vec::new() };
-        let after = |wait, f: fn(Arc<dyn AnyProcess>)| {
-            let weak = Weak::clone(&self.actor);
-            actor.shared().node.clock().after(wait, move || weak.upgrade().into_iter().for_each(f))
-        };
-        let timeout = self.settings.start_timeout.map(|timeout| after(timeout, cancel_start));
-        timeout.into_iter().chain([after(SLOW_START, log_slow_start)]).collect()
+    /// The first wait of a start sets its timers. With each further one, it has got ahead.
+    fn note_start_waits(&self, state: &mut State) {
+        let Some(now) = self.actor.upgrade().map(|actor| actor.shared().node.now()) else { return };
+        if state.waiting_since.is_none() {
+            state.waiting_since = Some(now);
+            state.start_timers.extend(self.after(SLOW_START, log_slow_start));
+            state.start_timers.extend(self.settings.start_timeout.and_then(|it| self.after(it, check_start)));
+        } else if let Some(progress) = &self.settings.start_progress {
+            progress.note_activity(now);
+        }
+    }
+
+    fn after(&self, wait: Duration, f: fn(Arc<dyn AnyProcess>)) -> Option<Timer> {
+        let (actor, weak) = (self.actor.upgrade()?, Weak::clone(&self.actor));
+        Some(actor.shared().node.clock().after(wait, move || weak.upgrade().into_iter().for_each(f)))
+    }
+
+    /// Returns how much longer a start may take that has used up its timeout.
+    fn start_extension(&self, began: Time, now: Time) -> Option<Duration> {
+        self.settings.start_progress.as_ref()?.next_start_check(began, now, self.settings.start_timeout?)
     }
 }
 
@@ -268,13 +330,16 @@ fn log_slow_start(actor: Arc<dyn AnyProcess>) {
     warn!(%pid, key, after = ?SLOW_START, "process is still starting; its messages and later children wait");
 }
 
-fn cancel_start(actor: Arc<dyn AnyProcess>) {
+fn check_start(actor: Arc<dyn AnyProcess>) {
+    let Some(supervised) = actor.shared().supervised() else { return };
     let mut state = actor.shared().track_transitions().state.lock();
-    if matches!(state.start, Start::Waiting) {
-        state.has_start_timed_out = true;
-        drop(state);
-        actor.terminate();
+    let (Start::Waiting, Some(began)) = (&state.start, state.waiting_since) else { return };
+    if let Some(wait) = supervised.start_extension(began, actor.shared().node.now()) {
+        return state.start_timers.extend(supervised.after(wait, check_start));
     }
+    state.has_start_timed_out = true;
+    drop(state);
+    actor.terminate();
 }
 
 impl State {

@@ -6,7 +6,8 @@ use std::time::Duration;
 
 /// Exponential backoff for restarts. The delay doubles each time a child fails again soon after it started.
 ///
-/// The delay resets once a child has run for at least the maximum delay.
+/// The delay resets once a child has run for at least the maximum delay. The default doubles from 100 milliseconds
+/// to 10 seconds.
 ///
 /// ```
 /// use std::time::Duration;
@@ -19,7 +20,7 @@ use std::time::Duration;
 /// // The caller supplies the randomness, so a test can make it deterministic.
 /// assert_eq!(backoff.jitter(|| 0.5).wait(1), second * 3 / 4);
 /// ```
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub struct Backoff {
     delays: libprocess_stout::Backoff,
     jitter: Option<Arc<dyn Fn() -> f64 + Send + Sync>>,
@@ -28,7 +29,7 @@ pub struct Backoff {
 impl Backoff {
     /// Restarts without delay.
     pub fn none() -> Self {
-        Self::default()
+        Self::exponential(Duration::ZERO, Duration::ZERO)
     }
 
     /// Starts with a delay of `wait_min` and doubles it up to `wait_max`.
@@ -55,6 +56,12 @@ impl Backoff {
     /// Returns how long a child must run for its failure count to reset.
     pub(super) fn reset_after(&self) -> Duration {
         self.delays.max()
+    }
+}
+
+impl Default for Backoff {
+    fn default() -> Self {
+        Self::exponential(Duration::from_millis(100), Duration::from_secs(10))
     }
 }
 

@@ -164,17 +164,15 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         drop(cleared); // Drop it outside the lock.
     }
 
-    /// Abandons all waiters, because there will be no further instance.
-    pub(super) fn close(&self) {
+    /// Abandons all waiters, because there will be no further instance. Returns whether that drops kept messages.
+    pub(super) fn close(&self) -> bool {
         let waiting = {
             let mut state = self.state.lock();
             state.closed = true;
             (std::mem::take(&mut state.to_notify), std::mem::take(&mut state.waiting))
         };
         drop(waiting); // Drop them outside the lock, because this runs their callbacks.
-        if let Some(kept) = self.kept.get() {
-            kept.close();
-        }
+        self.kept.get().is_some_and(|kept| kept.close())
     }
 }
 

@@ -1,4 +1,4 @@
-//! The error that a supervisor fails with.
+//! The errors that a supervisor fails with.
 
 use std::error::Error;
 use std::fmt;
@@ -54,5 +54,29 @@ impl fmt::Display for StartFailed {
 impl Error for StartFailed {
     fn source(&self) -> Option<&(dyn Error + 'static)> {
         self.last.source()
+    }
+}
+
+/// The error of a supervisor whose shutdown has lost work.
+#[derive(Debug)]
+pub(super) struct UncleanStop {
+    pub(super) child: String,
+    /// The child's exit reason, if it has failed.
+    pub(super) cause: Option<Exit>,
+}
+
+impl fmt::Display for UncleanStop {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "child '{}' did not stop cleanly: ", self.child)?;
+        match &self.cause {
+            Some(exit) => exit.fmt(f),
+            None => f.write_str("it was cut off, or lost a message or a reply"),
+        }
+    }
+}
+
+impl Error for UncleanStop {
+    fn source(&self) -> Option<&(dyn Error + 'static)> {
+        self.cause.as_ref()?.source()
     }
 }

@@ -85,8 +85,8 @@ impl<P: Process> KeptMailbox<P> {
         });
     }
 
-    /// Drops the queued jobs and rejects further ones.
-    pub(super) fn close(&self) {
+    /// Drops the queued jobs and rejects further ones. Returns whether there were any.
+    pub(super) fn close(&self) -> bool {
         let mut state = self.state.lock();
         state.closed = true;
         let node = state.node.take();
@@ -99,5 +99,6 @@ impl<P: Process> KeptMailbox<P> {
         if let Some(instance) = instance {
             lost.entries.iter().for_each(|_| instance.shared.dead_letter(DeadLetterReason::Terminated));
         }
+        !lost.entries.is_empty()
     }
 }

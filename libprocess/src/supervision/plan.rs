@@ -1,11 +1,11 @@
 //! A supervisor's decision logic, as a state machine without actors or clocks.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::time::Duration;
 
 use libprocess_stout::Time;
 
-use super::{Backoff, Restart, StartFailed, Strategy, TooManyRestarts};
+use super::pace::{Limit, Pace};
+use super::{Restart, StartFailed, Strategy, TooManyRestarts};
 use crate::Exit;
 
 #[cfg(test)]
@@ -22,6 +22,8 @@ pub(super) enum Effect {
     StartInOrder(Key),
     /// The initial children have started, or one of them cannot.
     StartupFinished(Result<(), StartFailed>),
+    /// An initial child keeps failing to start, and is tried again.
+    StartupOverdue(StartFailed),
     /// Stop the child, and report its exit to the plan.
     End(Key),
     /// Remove the child, which has exited permanently.
@@ -38,13 +40,9 @@ pub(super) enum Effect {
 #[derive(Debug)]
 pub(super) struct Plan {
     pub(super) strategy: Strategy,
-    pub(super) restarts_max: usize,
-    pub(super) within: Duration,
-    pub(super) backoff: Backoff,
+    pub(super) pace: Pace,
     /// Whether independent children stop concurrently when the supervisor stops.
     pub(super) parallel_shutdown: bool,
-    /// Whether the restart intensity applies to each child, which is removed if it exceeds it.
-    pub(super) intensity_per_child: bool,
     phase: Phase,
     members: BTreeMap<Key, Member>,
     keys: Key,
@@ -69,7 +67,9 @@ pub(super) struct Plan {
 #[derive(Debug)]
 enum Startup {
     InProgress,
-    /// The failure has not been returned as an effect yet.
+    /// This effect has not been returned yet.
+    Overdue(StartFailed),
+    /// Neither has this one.
     Failed(StartFailed),
     Reported,
 }
@@ -87,12 +87,11 @@ struct Member {
     restart: Restart,
     /// The number of consecutive failures without a stable run in between.
     failures: u32,
-    /// Like [`Plan::restarts`], if the intensity applies to each child.
-    restarts: VecDeque<Time>,
     /// Whether the child was added at run time and has never been started.
     is_new: bool,
     /// The number of exits of an initial child before its first successful start.
     failed_starts: usize,
+    first_failed_at: Option<Time>,
     state: State,
 }
 
@@ -119,11 +118,8 @@ impl Plan {
     pub(super) fn new(strategy: Strategy) -> Self {
         Self {
             strategy,
-            restarts_max: 3,
-            within: Duration::from_secs(5),
-            backoff: Backoff::none(),
+            pace: Pace::default(),
             parallel_shutdown: false,
-            intensity_per_child: false,
             phase: Phase::Running,
             members: BTreeMap::new(),
             keys: 0,
@@ -156,11 +152,25 @@ impl Plan {
         self.unstarted.remove(&key);
     }
 
-    /// Records that an initial child, or one of its own children, cannot start.
+    /// Records that an initial child, or one of its own children, will never start.
     pub(super) fn fail_startup(&mut self, key: Key, last: &Exit) {
-        if let (Startup::InProgress, Some(member)) = (&self.startup, self.members.get(&key)) {
+        self.report_startup(key, last, Startup::Failed);
+    }
+
+    /// Records that an initial child keeps failing to start. Only the children that depend on it go on waiting.
+    pub(super) fn note_overdue(&mut self, key: Key, last: &Exit) {
+        self.report_startup(key, last, Startup::Overdue);
+        if self.strategy == Strategy::OneForOne {
+            self.starting.remove(&key);
+        }
+    }
+
+    fn report_startup(&mut self, key: Key, last: &Exit, report: fn(StartFailed) -> Startup) {
+        if let (Startup::InProgress | Startup::Overdue(_), Some(member)) =
+            (&self.startup, self.members.get(&key))
+        {
             let name = format!("child '{}'", member.name);
-            self.startup = Startup::Failed(StartFailed { name, last: last.clone() });
+            self.startup = report(StartFailed { name, last: last.clone() });
         }
     }
 
@@ -170,10 +180,15 @@ impl Plan {
         self.keys += 1;
         match self.phase {
             Phase::Running => {
-                let state = State::Waiting { until: now };
-                let restarts = VecDeque::new();
-                let member =
-                    Member { name, restart, failures: 0, restarts, is_new: true, failed_starts: 0, state };
+                let member = Member {
+                    name,
+                    restart,
+                    failures: 0,
+                    is_new: true,
+                    failed_starts: 0,
+                    first_failed_at: None,
+                    state: State::Waiting { until: now },
+                };
                 self.members.insert(key, member);
                 self.waiting.insert((now, key));
             }
@@ -225,8 +240,10 @@ impl Plan {
         };
         if self.unstarted.contains(&key) {
             member.failed_starts += 1;
-            let gives_up = if again { member.failed_starts > self.restarts_max } else { !exit.is_normal() };
-            if gives_up {
+            let failing_for = now - *member.first_failed_at.get_or_insert(now);
+            if again && self.pace.is_start_overdue(member.failed_starts, failing_for) {
+                self.note_overdue(key, exit);
+            } else if !again && !exit.is_normal() {
                 self.fail_startup(key, exit);
             }
         }
@@ -239,21 +256,19 @@ impl Plan {
     /// Schedules the restart of a child that ran from `since` until `now`, unless that exceeds the intensity.
     fn restart(&mut self, key: Key, exit: &Exit, since: Time, now: Time) {
         let Some(member) = self.members.get_mut(&key) else { return };
-        let stable = now - since >= self.backoff.reset_after();
+        let stable = now - since >= self.pace.reset_after();
         member.failures = if stable { 1 } else { member.failures.saturating_add(1) };
-        let until = now + self.backoff.wait(member.failures);
-        let restarts = if self.intensity_per_child { &mut member.restarts } else { &mut self.restarts };
-        restarts.push_back(now);
-        while restarts.pop_front_if(|at| now - *at > self.within).is_some() {}
-        if restarts.len() > self.restarts_max {
-            if self.intensity_per_child {
-                return self.forget(key);
+        let until = now + self.pace.delay(member.failures);
+        if let Some(Limit { restarts_max, within }) = self.pace.limit {
+            self.restarts.push_back(now);
+            while self.restarts.pop_front_if(|at| now - *at > within).is_some() {}
+            if self.restarts.len() > restarts_max {
+                let error =
+                    TooManyRestarts { child: member.name.clone(), last: exit.clone(), restarts_max, within };
+                self.forget(key);
+                self.stop_because(Some(error));
+                return;
             }
-            let child = self.members.get(&key).map(|member| member.name.clone()).unwrap_or_default();
-            let (restarts_max, within) = (self.restarts_max, self.within);
-            self.forget(key);
-            self.stop_because(Some(TooManyRestarts { child, last: exit.clone(), restarts_max, within }));
-            return;
         }
         self.set(key, State::Waiting { until });
         match self.strategy {
@@ -342,6 +357,10 @@ impl Plan {
         }
         match std::mem::replace(&mut self.startup, Startup::Reported) {
             Startup::InProgress => Some(Effect::StartupFinished(Ok(()))),
+            Startup::Overdue(failure) => {
+                self.startup = Startup::InProgress;
+                Some(Effect::StartupOverdue(failure))
+            }
             Startup::Failed(failure) => Some(Effect::StartupFinished(Err(failure))),
             Startup::Reported => None,
         }

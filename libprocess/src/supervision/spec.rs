@@ -179,8 +179,8 @@ pub(super) trait AnyChild: Send {
     /// Stops the current instance within its shutdown timeout.
     fn end(&self);
     fn terminate_now(&self);
-    /// Signals that there will be no further instance.
-    fn close(&self);
+    /// Signals that there will be no further instance. Returns whether that drops kept messages.
+    fn close(&self) -> bool;
 }
 
 /// The reason that a child could not be started.
@@ -283,7 +283,7 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         }
     }
 
-    fn close(&self) {
-        self.slot.0.close();
+    fn close(&self) -> bool {
+        self.slot.0.close()
     }
 }

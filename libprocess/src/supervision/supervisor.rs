@@ -9,7 +9,9 @@ use std::time::Duration;
 
 use tracing::{info, warn};
 
+use super::error::UncleanStop;
 use super::handle::Handle;
+use super::pace::Limit;
 use super::plan::{Effect, Key, Plan, State};
 use super::spec::{AnyChild, NotStarted};
 use super::{Backoff, Child, ChildSpec, Strategy};
@@ -22,8 +24,8 @@ pub(super) const STUCK_AFTER: Duration = Duration::from_secs(5);
 
 /// An actor that starts, monitors and restarts child actors. See the [module documentation](super).
 ///
-/// By default it restarts children without delay, and fails if more than three restarts are needed within
-/// five seconds.
+/// By default it never gives up. It restarts a child at once, and [backs off](Supervisor::backoff) if the child keeps
+/// failing.
 pub struct Supervisor {
     plan: Plan,
     children: BTreeMap<Key, Entry>,
@@ -31,6 +33,8 @@ pub struct Supervisor {
     names: BTreeSet<(String, Key)>,
     /// The children to add when the supervisor initializes.
     initial_children: Vec<Box<dyn AnyChild>>,
+    /// The first child that has lost work since the supervisor began to stop.
+    unclean_stop: Option<UncleanStop>,
 }
 
 struct Entry {
@@ -76,38 +80,28 @@ impl Supervisor {
             children: BTreeMap::new(),
             names: BTreeSet::new(),
             initial_children: Vec::new(),
+            unclean_stop: None,
         }
-    }
-
-    /// Creates a one-for-one supervisor for many unrelated children, which are
-    /// [added at run time](Supervisor::start_child). To start actors on demand, see [`keyed`](crate::keyed).
-    ///
-    /// The [restart intensity](Supervisor::intensity) applies to each child separately. A child that exceeds it
-    /// is removed, without affecting the others. The children [stop concurrently](Supervisor::parallel_shutdown).
-    #[must_use]
-    #[doc(alias("DynamicSupervisor", "simple_one_for_one"))]
-    pub fn keyed() -> Self {
-        let mut supervisor = Self::new(Strategy::OneForOne).parallel_shutdown();
-        supervisor.plan.intensity_per_child = true;
-        supervisor
     }
 
     /// Sets the restart intensity: the supervisor fails if its children together need more than
     /// `restarts_max` restarts within the period. With a limit of zero, the first failure of a child fails
-    /// the supervisor.
+    /// the supervisor. By default there is no limit.
     ///
-    /// The limit is never exceeded if the [backoff](Supervisor::backoff) delays are longer than the period.
+    /// The default delays are shortened so that a child that keeps failing reaches the limit. A
+    /// [backoff](Supervisor::backoff) that you set is not, so long delays can keep the limit from being reached.
     #[must_use]
     #[doc(alias = "max_restarts")]
     pub fn intensity(mut self, restarts_max: usize, within: Duration) -> Self {
-        (self.plan.restarts_max, self.plan.within) = (restarts_max, within);
+        self.plan.pace.limit = Some(Limit { restarts_max, within });
         self
     }
 
-    /// Sets the delay before a child is restarted.
+    /// Sets the delay before a child is restarted. By default the first restart has none, and then the delay doubles
+    /// from 100 milliseconds to 10 seconds.
     #[must_use]
     pub fn backoff(mut self, backoff: Backoff) -> Self {
-        self.plan.backoff = backoff;
+        self.plan.pace.backoff = Some(backoff);
         self
     }
 
@@ -235,18 +229,29 @@ impl Supervisor {
                 Effect::StartupFinished(outcome) => {
                     cx.shared().track_transitions().finish_start(outcome.map_err(Into::into));
                 }
+                Effect::StartupOverdue(failure) => {
+                    cx.shared().track_transitions().note_overdue(failure.into());
+                }
                 Effect::End(key) => self.end(cx, key),
                 Effect::Forget(key) => {
                     if let Some(entry) = self.children.remove(&key) {
                         self.names.remove(&(entry.child.name().to_owned(), key));
-                        entry.child.close();
+                        if entry.child.close() {
+                            self.note_loss(entry.child.name(), None);
+                        }
                     }
                 }
                 Effect::Wake(at) => {
                     let wait = at - cx.now();
                     cx.delay(wait, Self::run);
                 }
-                Effect::Finish(None) => cx.terminate(),
+                Effect::Finish(None) => match self.unclean_stop.take() {
+                    None => cx.terminate(),
+                    Some(error) => {
+                        cx.shared().note_lost_work();
+                        cx.fail(error);
+                    }
+                },
                 Effect::Finish(Some(error)) => cx.fail(error),
             }
         }
@@ -311,9 +316,13 @@ impl Supervisor {
 
     fn ended(&mut self, cx: &mut Context<Self>, key: Key, generation: u64, exit: &Exit) {
         let Some(entry) = self.current(key, generation) else { return };
-        let has_started = entry.start_outcome().is_some_and(|outcome| outcome.is_ok());
+        let has_started = entry.has_started();
+        let has_lost_work = entry.instance.as_ref().is_some_and(|it| it.shared().has_lost_work());
         entry.release_instance();
         let child = entry.child.name().to_owned();
+        if has_lost_work || !exit.is_normal() && has_started {
+            self.note_loss(&child, Some(exit));
+        }
         if has_started {
             self.plan.started(key);
         }
@@ -326,6 +335,14 @@ impl Supervisor {
             None => info!(supervisor = %cx.upid(), child, %exit, "child exited"),
         }
         self.run(cx);
+    }
+
+    /// Makes a supervisor that is stopping exit with a failure.
+    fn note_loss(&mut self, child: &str, exit: Option<&Exit>) {
+        if !self.plan.is_running() {
+            let cause = exit.filter(|exit| !exit.is_normal()).cloned();
+            self.unclean_stop.get_or_insert(UncleanStop { child: child.to_owned(), cause });
+        }
     }
 
     /// Returns the child's entry, unless `generation` refers to an earlier instance.
@@ -368,6 +385,7 @@ impl Supervisor {
         let child = entry.child.name().to_owned();
         warn!(supervisor = %cx.upid(), child, "terminated child did not exit in time; continuing without it");
         entry.release_instance();
+        self.note_loss(&child, None);
         self.plan.ended(key, &Exit::Normal, cx.now());
         self.run(cx);
     }

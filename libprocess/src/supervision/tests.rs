@@ -148,7 +148,7 @@ async fn too_many_restarts_fail_the_supervisor() {
     clock.settle().await;
     for _ in 0..3 {
         assert!(child.tell(panics));
-        clock.settle().await;
+        clock.advance(SECOND / 10).await;
     }
     let Exit::Failed(failure) = supervisor.exit().await.unwrap() else {
         panic!("the supervisor should have failed")
@@ -233,7 +233,8 @@ async fn child_is_terminated_after_its_shutdown_timeout() {
         clock.advance(Duration::from_secs(secs)).await;
         assert_eq!(log.take(), ended);
     }
-    assert_eq!(supervisor.exit().await, Ok(Exit::Normal));
+    let exit = supervisor.exit().await.unwrap().to_string();
+    assert!(exit.starts_with("child 'default' did not stop cleanly"), "{exit}");
 }
 
 #[tokio::test]
@@ -260,7 +261,7 @@ async fn supervisor_gives_up_on_a_stuck_child() {
         // Once the supervisor replies or terminates, it has handled the timer.
         let _ = supervisor.ask(|_supervisor, _cx| ()).await;
     }
-    assert_eq!(supervisor.exit().await, Ok(Exit::Normal));
+    assert!(!supervisor.exit().await.unwrap().is_normal());
     assert_eq!(log.take(), ["-a"]);
     drop(release);
     assert_eq!(pid.exit().await, Ok(Exit::Normal));

@@ -9,7 +9,7 @@ use parking_lot::{Mutex, RwLock};
 
 use super::manager::Manager;
 use super::registry::AnyManaged;
-use super::{Lifetime, Settings, WorkQueue};
+use super::{Settings, WorkQueue};
 use crate::bounded::Sink;
 use crate::pid::{AnyProcess, ProcessCell, StopProgress, lineage};
 use crate::runtime::Wakeup;
@@ -51,8 +51,17 @@ pub(super) struct State<P> {
     pub(super) needs_idle: bool,
     /// When a worker last took a message or completed its stop during a shutdown.
     pub(super) progress_at: Time,
-    /// The number of stops that have failed or were cut off during the shutdown.
-    pub(super) failed_stops: usize,
+    /// The slots of a pool whose first start has not ended.
+    pub(super) untried: BTreeSet<usize>,
+    /// What the shutdown has lost.
+    pub(super) losses: Losses,
+}
+
+#[derive(Default, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Losses {
+    /// The workers that have not stopped cleanly.
+    pub(super) workers: usize,
+    pub(super) messages: usize,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -87,7 +96,8 @@ impl<P: Process> Managed<P> {
             idle: BTreeMap::new(),
             needs_idle: false,
             progress_at: Time::EPOCH,
-            failed_stops: 0,
+            untried: BTreeSet::new(),
+            losses: Losses::default(),
         };
         let managed = Arc::new(Self {
             node: node.clone(),
@@ -234,14 +244,7 @@ impl<P: Process> Managed<P> {
         self.state.lock().progress_at = self.node.now();
     }
 
-    /// Sets the outcome of the start of a manager that has a permanent queue.
-    pub(super) fn finish_start(&self, outcome: Result<(), Failure>) {
-        if self.settings.lifetime == Lifetime::Permanent {
-            self.notify(|_, cx| cx.shared().track_transitions().finish_start(outcome));
-        }
-    }
-
-    /// Returns a future of that outcome.
+    /// Returns a future of the outcome of a pool's start.
     pub(crate) fn started(&self) -> Future<()> {
         let (promise, started) = Promise::pair();
         self.tell(|_, cx| promise.associate(cx.shared().track_transitions().start_finished()));
@@ -272,12 +275,22 @@ impl<P: Process> Managed<P> {
             });
         }
         let this = Arc::clone(self);
-        stopped.and_then(move |()| match this.state.lock().failed_stops {
-            0 => Future::ready(()),
-            count => {
-                Future::failed(format!("the stop of {count} '{}' actors failed or timed out", P::ID_PREFIX))
-            }
+        stopped.and_then(move |()| this.shutdown_failure().map_or(Future::ready(()), Future::failed))
+    }
+
+    /// Returns the failure of a shutdown that has lost anything.
+    pub(super) fn shutdown_failure(&self) -> Option<Failure> {
+        let losses @ Losses { workers, messages } = self.state.lock().losses;
+        let name = P::ID_PREFIX;
+        (losses != Losses::default()).then(|| {
+            format!("{workers} '{name}' actors did not stop cleanly, and {messages} messages were dropped")
+                .into()
         })
+    }
+
+    /// Returns whether a loss would be part of a shutdown.
+    pub(super) fn is_shutting_down(&self) -> bool {
+        self.is_closed() || self.node.is_draining()
     }
 
     pub(crate) fn has_worker(&self, identity: usize) -> bool {
@@ -302,7 +315,7 @@ impl<P: Process> Managed<P> {
 
 impl<P: Process> AnyManaged for Managed<P> {
     fn is_keyed(&self) -> bool {
-        self.settings.lifetime != Lifetime::Permanent
+        self.settings.is_keyed()
     }
 
     fn active(&self) -> usize {

@@ -1,17 +1,17 @@
 //! The actor that creates the workers of its queues, and decides when each may stop.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tracing::warn;
 
-use super::managed::Phase;
+use super::managed::{Losses, Phase};
 use super::pacer::Pacer;
 use super::slot::Slot;
 use super::stopping::{Cause, StopRequest, Turn};
-use super::{Lifetime, Managed, WorkQueue};
+use super::{Managed, WorkQueue};
 use crate::pid::Stage;
 use crate::supervision::Shutdown;
 use crate::{Context, Pid, Process};
@@ -20,6 +20,8 @@ use crate::{Context, Pid, Process};
 const SILENCE: Duration = Duration::from_millis(250);
 /// The stops that may run for each step that hooks have made in that time, so that a step takes about a second.
 const STOPS_PER_STEP: usize = 4;
+/// Leaves time for several attempts before a shutdown gives up on the queued messages.
+const SHUTDOWN_BACKOFF_MAX: Duration = Duration::from_secs(1);
 
 pub(crate) struct Manager<P> {
     managed: Arc<Managed<P>>,
@@ -27,19 +29,40 @@ pub(crate) struct Manager<P> {
     permanent: Option<Arc<WorkQueue<P>>>,
     /// The slots that wait for another worker to make room, or for the next instance of the manager.
     waiting: VecDeque<(Arc<WorkQueue<P>>, Start<P>)>,
+    /// The slots in a backoff, by the number of their timer.
+    delayed: BTreeMap<u64, Retry<P>>,
+    timers: u64,
     stops: Pacer<StopRequest<P>>,
 }
 
 /// Starts the worker of a slot. Dropping it gives up the slot.
 type Start<P> = Box<dyn FnOnce(&Context<Manager<P>>) + Send>;
+/// Like [`Start`], for a slot that must still wait for room.
+type Retry<P> = Box<dyn FnOnce(&mut Manager<P>, &mut Context<Manager<P>>) + Send>;
 
 impl<P: Process> Manager<P> {
     pub(super) fn new(managed: Arc<Managed<P>>, permanent: Option<Arc<WorkQueue<P>>>) -> Self {
         let stops = Pacer::new(managed.settings.stops_max);
-        Self { managed, permanent, waiting: VecDeque::new(), stops }
+        Self { managed, permanent, waiting: VecDeque::new(), delayed: BTreeMap::new(), timers: 0, stops }
     }
 
-    pub(super) fn start(&mut self, cx: &mut Context<Self>, slot: Slot<P>) {
+    /// Starts the worker of a slot after a backoff, which a shutdown cuts short.
+    pub(super) fn start_after(&mut self, cx: &mut Context<Self>, wait: Duration, slot: Slot<P>) {
+        if wait.is_zero() {
+            return self.start(cx, slot);
+        }
+        let number = self.timers;
+        self.timers += 1;
+        self.delayed.insert(number, Box::new(|manager, cx| manager.start(cx, slot)));
+        let wait = if self.managed.is_closed() { wait.min(SHUTDOWN_BACKOFF_MAX) } else { wait };
+        cx.spawn_timer(wait, move |manager, cx| {
+            if let Some(retry) = manager.delayed.remove(&number) {
+                retry(manager, cx);
+            }
+        });
+    }
+
+    fn start(&mut self, cx: &mut Context<Self>, slot: Slot<P>) {
         let queue = Arc::clone(slot.queue());
         let may_exceed_limit = queue.state.lock().is_awaited_by_stop && !self.managed.is_restarting();
         if self.waiting.is_empty() && self.has_room() || may_exceed_limit {
@@ -135,7 +158,7 @@ impl<P: Process> Manager<P> {
         }
         let Some(timeout) = self.managed.settings.shutdown_timeout() else { return };
         self.managed.note_progress();
-        if self.managed.settings.lifetime != Lifetime::Permanent {
+        if self.managed.settings.is_keyed() {
             self.release_stores_if_stalled(cx, timeout / 2);
         }
         cx.spawn_timer(timeout, move |manager, cx| manager.check_shutdown(cx, timeout));
@@ -187,27 +210,19 @@ impl<P: Process> Manager<P> {
             return;
         }
         warn!(manager = %cx.upid(), "terminating the workers that exceeded the shutdown timeout");
-        cx.node().note_abandoned_work();
-        self.give_up_workers();
         cx.terminate();
     }
 
     /// Ends a shutdown, and counts what that loses.
     fn give_up_workers(&self) {
-        // A keyed actor has state to save even if its stop has not begun.
-        let is_keyed = self.managed.settings.lifetime != Lifetime::Permanent;
-        let is_cut_off = |worker: &&Pid<P>| match worker.shared.lifecycle.stage() {
-            Stage::Running => is_keyed,
-            stage => stage == Stage::Stopping,
-        };
-        let cut_off = self.workers().iter().filter(is_cut_off).count();
-        let loses_messages = !self.managed.is_restarting()
-            && self.managed.queues().iter().any(|queue| queue.state.lock().backlog.has_untracked());
+        let is_cut_off =
+            |worker: &&Pid<P>| matches!(worker.shared.lifecycle.stage(), Stage::Running | Stage::Stopping);
+        let workers = self.workers().iter().filter(is_cut_off).count();
+        let messages: usize = self.managed.queues().iter().map(|queue| queue.awaited()).sum();
         let mut state = self.managed.state.lock();
-        state.failed_stops += cut_off.max(usize::from(loses_messages));
-        if state.phase == Phase::Draining {
-            state.phase = Phase::Stopped;
-        }
+        state.losses.workers += workers;
+        state.losses.messages += messages;
+        state.phase = Phase::Stopped;
     }
 }
 
@@ -224,8 +239,9 @@ impl<P: Process> Process for Manager<P> {
         state.instance = Some(cx.weak_pid());
         state.supervisor = cx.shared().transitions().and_then(|it| it.lineage()?.supervisor());
         if !self.managed.is_closed() {
-            state.failed_stops = 0;
+            state.losses = Losses::default();
         }
+        state.untried = (0..self.managed.settings.size).collect();
         self.managed.is_restarting.store(false, Ordering::Release);
         drop(state);
         if must_stay_closed {
@@ -247,15 +263,19 @@ impl<P: Process> Process for Manager<P> {
         if before == Phase::Running {
             self.managed.queues().iter().for_each(WorkQueue::wake_all);
             self.limit_shutdown(cx);
+            std::mem::take(&mut self.delayed).into_values().for_each(|retry| retry(self, cx));
         }
         self.advance(cx);
     }
 
     /// Terminates the workers that remain. Their queued messages wait for the next instance, if there is one.
-    fn finalize(&mut self, _cx: &mut Context<Self>) {
+    fn finalize(&mut self, cx: &mut Context<Self>) {
         let is_draining = self.managed.state.lock().phase == Phase::Draining;
         if is_draining {
             self.give_up_workers();
+        }
+        if self.managed.shutdown_failure().is_some() {
+            cx.shared().note_lost_work();
         }
         self.workers().iter().for_each(Pid::terminate);
     }

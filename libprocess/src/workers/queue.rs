@@ -4,9 +4,12 @@
 //! it, which the worker reaches when the handler has finished. A worker whose token finds no message is idle.
 
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use parking_lot::Mutex;
+use tracing::warn;
 
+use super::managed::Phase;
 use super::roster::{Activity, Roster};
 use super::slot::Slot;
 use super::{Factory, Lifetime, Managed};
@@ -41,6 +44,8 @@ pub(super) struct State<P> {
     pub(super) is_awaited_by_stop: bool,
     /// Its number among the candidates for eviction.
     idle_number: Option<u64>,
+    /// Whether a refusal has been logged since the queue was last empty.
+    has_refused: bool,
 }
 
 /// What a worker does when it reaches its token.
@@ -63,6 +68,7 @@ impl<P: Process> WorkQueue<P> {
             failed_workers: 0,
             is_awaited_by_stop: false,
             idle_number: None,
+            has_refused: false,
         });
         let permits = bound.and_then(Permits::new);
         Arc::new_cyclic(|own| Self { own: Weak::clone(own), managed, factory, permits, state })
@@ -71,6 +77,11 @@ impl<P: Process> WorkQueue<P> {
     /// Returns the number of queued messages.
     pub(crate) fn len(&self) -> usize {
         self.state.lock().backlog.len()
+    }
+
+    /// Returns the number of those that have not been withdrawn.
+    pub(super) fn awaited(&self) -> usize {
+        self.state.lock().backlog.awaited()
     }
 
     /// Starts a worker in each vacant slot.
@@ -146,9 +157,18 @@ impl<P: Process> WorkQueue<P> {
             self.managed.stop_progress.note_activity(cx.now());
             return self.check_idle_after(timeout, slot, cx);
         }
-        let all_have_started = self.state.lock().roster.all_have_started();
-        if all_have_started {
-            self.managed.finish_start(Ok(()));
+        self.end_first_attempt(slot);
+    }
+
+    /// A pool has started when a worker runs and each slot has had its first attempt.
+    pub(super) fn end_first_attempt(&self, slot: usize) {
+        let state = self.state.lock();
+        let mut managed = self.managed.state.lock();
+        managed.untried.remove(&slot);
+        let has_started = managed.untried.is_empty() && state.roster.has_active_worker();
+        drop((managed, state));
+        if has_started {
+            self.managed.notify(|_, cx| cx.shared().track_transitions().finish_start(Ok(())));
         }
     }
 
@@ -169,6 +189,7 @@ impl<P: Process> WorkQueue<P> {
             state.is_awaited_by_stop &= !state.backlog.is_empty();
             Step::Run(entry)
         } else {
+            state.has_refused = false;
             self.set_activity(&mut state, slot, Activity::Idle { since: self.managed.node.now() });
             Step::Wait
         };
@@ -203,15 +224,30 @@ impl<P: Process> WorkQueue<P> {
         self.state.lock().roster.workers().next().cloned()
     }
 
+    /// Drops the queued messages if there is no further attempt and no other worker.
+    pub(super) fn reject_waiting(&self, failure: &Failure, next_attempt_in: Option<Duration>) {
+        let mut state = self.state.lock();
+        if next_attempt_in.is_some() || state.roster.has_active_worker() {
+            return;
+        }
+        let _previous = state.start_failure.replace(failure.clone());
+        let lost = state.backlog.take();
+        drop(state);
+        self.discard(lost);
+    }
+
     /// Reports messages that no worker will handle.
     pub(super) fn discard(&self, lost: Lost<P>) {
-        if self.managed.is_closed() && lost.entries.iter().any(|entry| entry.ticket.is_none()) {
-            self.managed.state.lock().failed_stops += 1;
-        }
-        for _ in lost.entries.iter().filter(|entry| !entry.is_withdrawn()) {
+        let messages = lost.entries.iter().filter(|entry| !entry.is_withdrawn()).count();
+        if messages > 0 && self.managed.is_shutting_down() {
             self.managed.node.note_abandoned_work();
-            self.dead_letter(DeadLetterReason::Terminated);
+            let mut state = self.managed.state.lock();
+            // A manager that gives up has counted them.
+            if state.phase != Phase::Stopped {
+                state.losses.messages += messages;
+            }
         }
+        (0..messages).for_each(|_| self.dead_letter(DeadLetterReason::Terminated));
     }
 
     fn dead_letter(&self, reason: DeadLetterReason) {
@@ -295,6 +331,12 @@ impl<P: Process> Capacity for WorkQueue<P> {
             return true;
         }
         self.managed.has_ended() || self.managed.is_restart_awaiting_caller()
+    }
+
+    fn count_refusal(&self) {
+        if !std::mem::replace(&mut self.state.lock().has_refused, true) {
+            warn!(name = self.name(), "refusing messages because the queue is full");
+        }
     }
 
     fn permits(&self) -> Option<Permits> {

@@ -56,11 +56,6 @@ impl<W: Clone> Roster<W> {
         self.workers().count() == self.slots.len()
     }
 
-    /// Returns `true` if every slot has a worker that has started.
-    pub(super) fn all_have_started(&self) -> bool {
-        (0..self.slots.len()).all(|slot| !matches!(self.activity(slot), None | Some(Activity::Starting)))
-    }
-
     /// Returns `true` if a worker has started and still takes jobs.
     pub(super) fn has_active_worker(&self) -> bool {
         (0..self.slots.len())

@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use libprocess_stout::Time;
 use tracing::{error, warn};
 
+use super::WorkQueue;
 use super::managed::{Phase, Registration};
 use super::manager::Manager;
 use super::stopping::unclean_exit;
-use super::{Lifetime, WorkQueue};
 use crate::pid::{AnyProcess, ProcessCell, Stage, Supervision, supervise};
 use crate::runtime::Wakeup;
-use crate::supervision::StartFailed;
+use crate::supervision::{START_PATIENCE, StartFailed};
 use crate::{Context, Exit, Failure, Pid, Process, panic};
 
 /// A reserved slot of a queue. It travels to the manager, into the exit hook of the worker, and back. Dropping it
@@ -21,38 +22,33 @@ pub(super) struct Slot<P: Process> {
     index: usize,
     /// The number of consecutive workers that exited without taking a message.
     failed_starts: u32,
+    /// When the first of those exited.
+    failing_since: Option<Time>,
     /// Dropped after the slot has been vacated, so that the manager outlives any replacement.
     _registration: Registration<P>,
 }
 
 impl<P: Process> Slot<P> {
     pub(super) fn new(queue: Arc<WorkQueue<P>>, index: usize, registration: Registration<P>) -> Self {
-        Self { queue, index, failed_starts: 0, _registration: registration }
+        Self { queue, index, failed_starts: 0, failing_since: None, _registration: registration }
     }
 
     pub(super) fn queue(&self) -> &Arc<WorkQueue<P>> {
         &self.queue
     }
 
-    /// Has the manager start a worker, after a backoff if the last one failed to start.
     pub(super) fn request_start(self) {
-        let managed = Arc::clone(&self.queue.managed);
-        managed.tell(move |manager, cx| match self.backoff() {
-            Duration::ZERO => manager.start(cx, self),
-            wait => drop(cx.spawn_timer(wait, move |manager, cx| manager.start(cx, self))),
-        });
+        self.request_start_after(Duration::ZERO);
     }
 
-    fn backoff(&self) -> Duration {
-        match self.failed_starts {
-            0 => Duration::ZERO,
-            failures => self.queue.managed.settings.backoff.wait(failures),
-        }
+    fn request_start_after(self, wait: Duration) {
+        let managed = Arc::clone(&self.queue.managed);
+        managed.tell(move |manager, cx| manager.start_after(cx, wait, self));
     }
 
     fn needs_worker(&self) -> bool {
         let managed = &self.queue.managed;
-        let is_permanent = managed.settings.lifetime == Lifetime::Permanent && !managed.is_closed();
+        let is_permanent = !managed.settings.is_keyed() && !managed.is_closed();
         is_permanent || self.queue.len() > 0
     }
 
@@ -66,7 +62,7 @@ impl<P: Process> Slot<P> {
         };
         let managed = &self.queue.managed;
         managed.state.lock().workers += 1;
-        if managed.settings.lifetime != Lifetime::Permanent {
+        if managed.settings.is_keyed() {
             self.queue.state.lock().start = Some(managed.stop_progress.begin_start());
         }
         let cell = cx.node().spawn_generated(process, |cell: &ProcessCell<P>| {
@@ -86,7 +82,9 @@ impl<P: Process> Slot<P> {
         Supervision {
             supervisor: cx.shared().transitions().and_then(|transitions| transitions.lineage()),
             keyed: managed.keyed_identity(),
-            start_timeout: managed.settings.start_timeout,
+            start_timeout: Some(managed.settings.start_timeout()),
+            start_progress: (managed.settings.is_keyed() && managed.settings.start_timeout.is_none())
+                .then(|| Arc::clone(&managed.stop_progress)),
             shutdown_timeout: managed.settings.shutdown_timeout(),
             stop_progress: managed.settings.shutdown.is_none().then(|| Arc::clone(&managed.stop_progress)),
             queue: Some(Arc::downgrade(&self.queue) as _),
@@ -97,35 +95,30 @@ impl<P: Process> Slot<P> {
     fn worker_exited(self, worker: &Pid<P>, mut exit: Exit) {
         let managed = Arc::clone(&self.queue.managed);
         let stage = worker.shared.lifecycle.stage();
-        let is_keyed = managed.settings.lifetime != Lifetime::Permanent;
-        if let Some(cause) = unclean_exit(stage, &exit).filter(|_| is_keyed) {
+        let unclean = unclean_exit(stage, &exit);
+        if let Some(cause) = unclean.as_ref().filter(|_| managed.settings.is_keyed()) {
             managed.node.managers().count_unclean_exit();
-            if let Err(panic) = panic::catch(|| self.queue.factory.exited_uncleanly(&cause)) {
+            if let Err(panic) = panic::catch(|| self.queue.factory.exited_uncleanly(cause)) {
                 error!(panic = panic.text(), "the hook for unclean exits panicked");
             }
         }
-        let has_timed_out = worker.shared.transitions().is_some_and(|it| it.has_start_timed_out());
-        if let Some(timeout) = managed.settings.start_timeout.filter(|_| has_timed_out) {
+        if worker.shared.transitions().is_some_and(|it| it.has_start_timed_out()) {
+            let timeout = managed.settings.start_timeout();
             exit = Exit::Failed(format!("the start took longer than {timeout:?}").into());
         }
-        // An actor that terminates itself has chosen not to save.
-        let has_failed =
-            stage == Stage::Stopping || is_keyed && !exit.is_normal() && unclean_exit(stage, &exit).is_some();
-        if has_failed {
+        if unclean.is_some() {
             self.queue.state.lock().failed_workers += 1;
-            if self.queue.factory.reports_unclean_exits() {
-                managed.node.note_abandoned_work();
-            }
+            managed.node.note_abandoned_work();
         }
-        let is_shutting_down = managed.is_closed() || managed.node.is_draining();
+        let is_loss = (unclean.is_some() || worker.shared.has_lost_work()) && managed.is_shutting_down();
         let mut state = managed.state.lock();
         state.workers -= 1;
         state.identities.remove(&worker.shared.identity());
         if stage == Stage::Stopped {
             state.progress_at = managed.node.now();
         }
-        if has_failed && is_shutting_down && state.phase != Phase::Stopped {
-            state.failed_stops += 1;
+        if is_loss && state.phase != Phase::Stopped {
+            state.losses.workers += 1;
         }
         drop(state);
         self.exited(exit);
@@ -146,34 +139,40 @@ impl<P: Process> Slot<P> {
         }
         // The worker may have been woken for a message that it did not take.
         self.queue.wake_worker(Wakeup::Pool);
-        self.failed_starts =
-            if has_taken_job || self.queue.managed.is_restarting() { 0 } else { self.failed_starts + 1 };
         if !self.needs_worker() {
             return;
         }
-        if self.failed_starts >= self.queue.managed.settings.start_attempts {
-            return self.give_up(exit);
+        if !has_taken_job && !self.queue.managed.is_restarting() {
+            return self.start_failed(exit);
         }
+        self.failed_starts = 0;
+        self.failing_since = None;
         if !exit.is_normal() {
             log_restart(&self.queue.factory.name(), &exit);
         }
         self.request_start();
     }
 
-    /// Drops the queued messages, unless another worker handles them. The next message tries again.
-    fn give_up(self, last: Exit) {
-        let failure = Failure::from(StartFailed { name: self.queue.factory.name(), last });
-        self.queue.managed.finish_start(Err(failure.clone()));
-        let mut state = self.queue.state.lock();
-        if state.roster.has_active_worker() {
-            drop(state);
-            return log_start_failure(&failure, 0);
+    /// Tells the cause to those who cannot wait for the next attempt, and schedules it.
+    fn start_failed(mut self, last: Exit) {
+        let queue = Arc::clone(&self.queue);
+        let (settings, now) = (&queue.managed.settings, queue.managed.node.now());
+        let failure = Failure::from(StartFailed { name: queue.factory.name(), last });
+        self.failed_starts = self.failed_starts.saturating_add(1);
+        let gives_up = settings.start_attempts.is_some_and(|attempts| self.failed_starts >= attempts);
+        let wait = (!gives_up).then(|| settings.backoff.wait(self.failed_starts));
+        log_start_failure(&failure, wait);
+        queue.reject_waiting(&failure, wait);
+        if !settings.is_keyed() {
+            let is_overdue = gives_up || now - *self.failing_since.get_or_insert(now) >= START_PATIENCE;
+            if is_overdue && !queue.state.lock().roster.has_active_worker() {
+                queue.managed.notify(|_, cx| cx.shared().track_transitions().note_overdue(failure));
+            }
+            queue.end_first_attempt(self.index);
         }
-        let _previous = state.start_failure.replace(failure.clone());
-        let lost = state.backlog.take();
-        drop(state);
-        log_start_failure(&failure, lost.entries.len());
-        self.queue.discard(lost);
+        if let Some(wait) = wait {
+            self.request_start_after(wait);
+        }
     }
 }
 
@@ -199,6 +198,9 @@ fn log_restart(name: &str, exit: &Exit) {
     warn!(name, %exit, "actor exited; restarting it");
 }
 
-fn log_start_failure(failure: &Failure, dropped_messages: usize) {
-    error!(%failure, dropped_messages, "giving up on an actor until its next message");
+fn log_start_failure(failure: &Failure, retry_in: Option<Duration>) {
+    match retry_in {
+        Some(wait) => warn!(%failure, ?wait, "actor failed to start; trying again"),
+        None => error!(%failure, "giving up on an actor until its next message"),
+    }
 }

@@ -35,20 +35,6 @@ async fn name_is_reserved_during_a_restart_backoff() {
 }
 
 #[tokio::test]
-async fn crash_loop_of_one_key_removes_only_that_child() {
-    let (_, node) = paused().await;
-    let supervisor = node.spawn(Supervisor::keyed());
-    let other = start(&supervisor, spec("other")).await.pid().unwrap();
-    let looping = start(&supervisor, spec("a").keep_mailbox()).await;
-    for _ in 0..4 {
-        looping.tell(|_, cx| cx.fail("on purpose"));
-    }
-    assert_eq!(looping.ask(Table::rows).await, Err(FutureError::Abandoned));
-    assert_eq!(start(&supervisor, spec("a")).await.ask(Table::rows).await, Ok(vec![]));
-    assert!(other.is_alive());
-}
-
-#[tokio::test]
 async fn kept_mailbox_delivers_queued_and_later_messages_to_the_next_instance() {
     let (clock, node) = paused().await;
     let table = start(&with_backoff(&node), spec("a").keep_mailbox()).await;

@@ -64,13 +64,13 @@ async fn failures_lose_only_the_messages_that_cause_them() {
 }
 
 #[tokio::test]
-async fn failed_starts_are_repeated_and_then_reported_to_the_caller() {
+async fn limit_on_failed_starts_is_reported_to_the_caller() {
     let ((clock, node), starts) = (paused().await, AtomicU32::new(0));
     let create = move |_: &&str| {
         let failing = (starts.fetch_add(1, Ordering::Relaxed) < 7).then_some("start");
         Session { failing, ..Session::default() }
     };
-    let session = Keyed::builder(MINUTE, create).spawn(&node).get("a");
+    let session = Keyed::builder(MINUTE, create).start_attempts(5).spawn(&node).get("a");
     let asked = session.ask_timeout(MINUTE, |_, _| ());
     clock.advance(10 * SECOND).await;
     let error = asked.await.unwrap_err();
@@ -122,7 +122,8 @@ async fn stuck_actor_is_terminated_at_the_shutdown_timeout() {
     let behind = pool.ask_timeout(MINUTE, Table::rows);
     let stopped = pool.shutdown();
     clock.advance(5 * SECOND).await;
-    assert_eq!(stopped.await, Ok(()));
+    let error = stopped.await.unwrap_err().to_string();
+    assert_eq!(error, "1 'process' actors did not stop cleanly, and 1 messages were dropped");
     assert!(!behind.await.unwrap_err().handler_may_have_run());
 }
 

@@ -173,7 +173,9 @@ async fn failed_save_is_reported_by_the_hook_and_by_both_shutdowns() {
         add(&keyed, 1);
         add(&keyed, key);
         assert!(!node.shutdown_gracefully(MINUTE).await);
-        assert!(keyed.shutdown().await.unwrap_err().to_string().contains("the stop of 1 "));
+        assert!(
+            keyed.shutdown().await.unwrap_err().to_string().starts_with("1 'process' actors did not stop")
+        );
         assert_eq!(*lost.lock().unwrap(), [key]);
     }
 }

@@ -79,7 +79,12 @@ async fn started_reports_a_child_that_cannot_start() {
         ] {
             let (clock, node) = paused().await;
             let broken = child("database", &Events::default(), u32::MAX).restart(restart);
-            let inner = move || Supervisor::new(strategy).backoff(backoff.clone()).child(broken.clone());
+            let inner = move || {
+                Supervisor::new(strategy)
+                    .intensity(3, 5 * SECOND)
+                    .backoff(backoff.clone())
+                    .child(broken.clone())
+            };
             let top =
                 Supervisor::new(strategy).intensity(0, SECOND).child(ChildSpec::supervisor("storage", inner));
             let top = node.spawn(top);

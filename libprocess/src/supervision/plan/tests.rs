@@ -1,6 +1,9 @@
 //! Tests of the supervisor's state machine, without actors.
 
+use std::time::Duration;
+
 use super::*;
+use crate::supervision::Backoff;
 
 fn at(secs: u64) -> Time {
     Time::EPOCH + Duration::from_secs(secs)
@@ -90,6 +93,7 @@ fn strategies_restart_one_all_or_the_later_children() {
         (Strategy::RestForOne, vec![End(4), End(3), Forget(3), End(2), Start(1), Start(2), Start(4)]),
     ] {
         let mut plan = running(strategy, "ppt-p");
+        plan.pace.limit = Some(Limit { restarts_max: 1, within: Duration::from_secs(10) });
         plan.ended(1, &panicked(), at(1));
         let all = effects_with_ends(&mut plan, at(1));
         assert_eq!(all, expected, "{strategy:?}");
@@ -100,7 +104,7 @@ fn strategies_restart_one_all_or_the_later_children() {
 #[test]
 fn backoff_delays_all_children_that_restart_together() {
     let mut plan = running(Strategy::OneForAll, "pp");
-    plan.backoff = Backoff::exponential(Duration::from_secs(10), Duration::from_secs(60));
+    plan.pace.backoff = Some(Backoff::exponential(Duration::from_secs(10), Duration::from_secs(60)));
     plan.ended(1, &panicked(), at(1));
     assert_eq!(effects_with_ends(&mut plan, at(1)), [Effect::End(0), Effect::Wake(at(11))]);
     assert_eq!(effects(&mut plan, at(10)), [], "the wakeup is already scheduled");
@@ -122,8 +126,7 @@ fn failure_during_a_restart_extends_it_to_more_children() {
 #[test]
 fn backoff_grows_and_resets_after_a_stable_run() {
     let mut plan = running(Strategy::OneForOne, "p");
-    plan.restarts_max = usize::MAX;
-    plan.backoff = Backoff::exponential(Duration::from_secs(1), Duration::from_secs(8));
+    plan.pace.backoff = Some(Backoff::exponential(Duration::from_secs(1), Duration::from_secs(8)));
     let mut now = at(0);
     let mut fail = |plan: &mut Plan, after: u64| {
         now += Duration::from_secs(after);
@@ -144,7 +147,8 @@ fn backoff_grows_and_resets_after_a_stable_run() {
 #[test]
 fn exceeding_the_intensity_stops_all_in_reverse_and_names_the_child() {
     let mut plan = running(Strategy::OneForOne, "ptp");
-    (plan.restarts_max, plan.within) = (2, Duration::from_secs(10));
+    plan.pace.backoff = Some(Backoff::none());
+    plan.pace.limit = Some(Limit { restarts_max: 2, within: Duration::from_secs(10) });
     // The first restart has left the period by the time of the last one.
     for secs in [1, 12, 22] {
         plan.ended(1, &panicked(), at(secs));
@@ -169,7 +173,7 @@ fn exceeding_the_intensity_stops_all_in_reverse_and_names_the_child() {
 #[test]
 fn stop_cancels_pending_restarts() {
     let mut plan = running(Strategy::OneForAll, "ppp");
-    plan.backoff = Backoff::exponential(Duration::from_secs(1), Duration::from_secs(8));
+    plan.pace.backoff = Some(Backoff::exponential(Duration::from_secs(1), Duration::from_secs(8)));
     plan.ended(1, &panicked(), at(1));
     assert_eq!(effects(&mut plan, at(1)), [Effect::End(2)]);
     plan.stop();

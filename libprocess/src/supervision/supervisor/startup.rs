@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::{Entry, Supervisor};
 use crate::pid::AnyProcess;
-use crate::pid::lineage::Lineage;
+use crate::pid::lineage::{Lineage, Start};
 use crate::supervision::child::OnAwaited;
 use crate::supervision::plan::Key;
 use crate::{Context, Exit, FutureError};
@@ -14,8 +14,8 @@ use crate::{Context, Exit, FutureError};
 const HOLD_MAX: Duration = Duration::from_secs(1);
 
 impl Entry {
-    pub(super) fn start_outcome(&self) -> Option<Result<(), FutureError>> {
-        self.instance.as_ref()?.shared().transitions()?.start_outcome()
+    pub(super) fn has_started(&self) -> bool {
+        self.instance.as_ref().and_then(|it| it.shared().transitions()).is_some_and(|it| it.has_started())
     }
 }
 
@@ -33,15 +33,7 @@ impl Supervisor {
         cx.queue_async(None, async move |supervisor: &mut Self, cx: &mut Context<Self>| {
             let transitions = instance.shared().track_transitions();
             cx.node().clock().timeout(HOLD_MAX, transitions.start_finished_or_waiting()).await;
-            if transitions.start_outcome().is_some() {
-                return supervisor.child_started(cx, key, generation);
-            }
-            let own = cx.weak_pid();
-            transitions.start_finished().on_any(move |_| {
-                if let Some(own) = own.upgrade() {
-                    own.notify(move |supervisor, cx| supervisor.child_started(cx, key, generation));
-                }
-            });
+            supervisor.check_start(cx, key, generation);
         });
     }
 
@@ -67,15 +59,29 @@ impl Supervisor {
         }
     }
 
-    fn child_started(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {
-        match self.current(key, generation).and_then(|entry| entry.start_outcome()) {
-            Some(Ok(())) => {}
+    /// Acts on the state of a child's start, and does so again whenever that changes.
+    fn check_start(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {
+        let Some(instance) = self.current(key, generation).and_then(|entry| entry.instance.clone()) else {
+            return;
+        };
+        let own = cx.weak_pid();
+        let check_again = move || {
+            if let Some(own) = own.upgrade() {
+                own.notify(move |supervisor, cx| supervisor.check_start(cx, key, generation));
+            }
+        };
+        match instance.shared().track_transitions().watch_start(check_again) {
+            Start::Running | Start::Waiting => return,
+            Start::Overdue(failure) => self.plan.note_overdue(key, &Exit::Failed(failure)),
+            Start::Finished(Ok(())) => self.plan.started(key),
             // A nested supervisor keeps running without one of its children.
-            Some(Err(FutureError::Failed(failure))) => self.plan.fail_startup(key, &Exit::Failed(failure)),
+            Start::Finished(Err(FutureError::Failed(failure))) => {
+                self.plan.fail_startup(key, &Exit::Failed(failure));
+                self.plan.started(key);
+            }
             // The child has exited, which is reported separately.
-            Some(Err(_)) | None => return,
+            Start::Finished(Err(_)) => return,
         }
-        self.plan.started(key);
         self.run(cx);
     }
 }

@@ -1,0 +1,130 @@
+//! Each kind of shutdown reports each kind of loss.
+
+use libprocess::keyed::Keyed;
+use libprocess::pool::Pool;
+use libprocess::supervision::{ChildSpec, Shutdown, Strategy, Supervisor};
+use libprocess::{Address, Promise};
+use tokio::time::sleep;
+
+use super::*;
+
+const MINUTE: Duration = Duration::from_secs(60);
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Loss {
+    Nothing,
+    HookFails,
+    HookHangs,
+    HandlerFails,
+    HandlerHangs,
+    Terminated,
+    Message,
+    Reply,
+}
+
+use Loss::*;
+
+const LOSSES: [Loss; 8] =
+    [Nothing, HookFails, HookHangs, HandlerFails, HandlerHangs, Terminated, Message, Reply];
+
+struct Saver(Loss);
+
+impl Process for Saver {
+    async fn on_stop(&mut self, cx: &mut Context<Self>) -> Result<(), Failure> {
+        match self.0 {
+            HookFails => return Err("cannot save".into()),
+            HookHangs => std::future::pending().await,
+            Message => _ = cx.pid().tell(|_, _| ()),
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+/// Gives the actor a handler that takes a second. Returns the future of a reply, for which the caller waits.
+async fn occupy(actor: &impl Address<Saver>, loss: Loss) -> Box<dyn Send> {
+    let reply = actor.ask_future_timeout(60 * MINUTE, move |_, cx| {
+        let (promise, reply) = Promise::pair();
+        cx.spawn_timer(if loss == Reply { 30 * MINUTE } else { Duration::ZERO }, |_, _| promise.set(()));
+        reply
+    });
+    sleep(SECOND).await;
+    actor.tell_async(async move |_, cx| {
+        sleep(SECOND).await;
+        match loss {
+            HandlerFails => cx.fail("on purpose"),
+            HandlerHangs => std::future::pending().await,
+            Terminated => cx.pid().terminate(),
+            _ => {}
+        }
+    });
+    Box::new(reply)
+}
+
+#[tokio::test(start_paused = true)]
+async fn shutdown_succeeds_only_if_nothing_is_lost() {
+    for loss in LOSSES {
+        for (owner, is_whole_node) in ["keyed", "pool", "supervisor"].into_iter().flat_map(both) {
+            let node = Node::builder().local_only().tokio_time().start().await.unwrap();
+            let (_reply, shut_down): (_, Box<dyn FnOnce() -> _>) = match owner {
+                "keyed" => {
+                    let keyed = Keyed::builder(MINUTE, move |_: &u32| Saver(loss)).spawn(&node);
+                    (occupy(&keyed.get(1), loss).await, Box::new(move || keyed.shutdown()))
+                }
+                "pool" => {
+                    let pool = Pool::builder(1, move || Saver(loss)).spawn(&node);
+                    (occupy(&pool, loss).await, Box::new(move || pool.shutdown()))
+                }
+                _ => {
+                    let spec = ChildSpec::new("saver", move || Saver(loss));
+                    let child = spec.handle();
+                    let inner = move || Supervisor::new(Strategy::OneForOne).child(spec.clone());
+                    let top =
+                        Supervisor::new(Strategy::OneForOne).child(ChildSpec::supervisor("inner", inner));
+                    let top = node.spawn(top).started().await.unwrap();
+                    let shut_down = move || {
+                        top.shutdown();
+                        top.exit().and_then(|exit| match exit.is_normal() {
+                            true => libprocess::Future::ready(()),
+                            false => libprocess::Future::failed(exit),
+                        })
+                    };
+                    (occupy(&child, loss).await, Box::new(shut_down))
+                }
+            };
+            let is_clean = if is_whole_node {
+                node.shutdown_gracefully(MINUTE).await
+            } else {
+                shut_down().await.is_ok()
+            };
+            assert_eq!(is_clean, loss == Nothing, "{loss:?} {owner} {is_whole_node}");
+        }
+    }
+}
+
+fn both(owner: &str) -> [(&str, bool); 2] {
+    [(owner, false), (owner, true)]
+}
+
+#[tokio::test(start_paused = true)]
+async fn node_reports_the_losses_of_an_actor_without_a_supervisor() {
+    for loss in LOSSES {
+        let node = Node::builder().local_only().tokio_time().start().await.unwrap();
+        let saver = node.spawn(Saver(loss));
+        let _reply = occupy(&saver, loss).await;
+        assert_eq!(node.shutdown_gracefully(MINUTE).await, loss == Nothing, "{loss:?}");
+    }
+}
+
+#[tokio::test]
+async fn terminating_a_child_at_once_is_a_loss_only_if_it_has_a_stop_hook() {
+    async fn is_clean(spec: ChildSpec<impl Process>) -> bool {
+        let (_, node) = paused().await;
+        let supervisor = Supervisor::new(Strategy::OneForOne).child(spec.shutdown(Shutdown::AtOnce));
+        let supervisor = node.spawn(supervisor).started().await.unwrap();
+        supervisor.shutdown();
+        supervisor.exit().await.unwrap().is_normal()
+    }
+    assert!(is_clean(ChildSpec::new("table", Table::default)).await);
+    assert!(!is_clean(ChildSpec::new("saver", || Saver(Nothing))).await);
+}
