@@ -8,7 +8,6 @@
 mod blockers;
 
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -16,7 +15,7 @@ use std::time::{Duration, Instant};
 use bars::{Limit, median};
 use tokio::runtime::Handle;
 
-use self::blockers::WithBlockers;
+use self::blockers::{WithBlockers, blocks};
 use crate::Plan;
 use crate::bare::Tokio;
 use crate::child::Program;
@@ -100,7 +99,6 @@ pub(crate) fn child(name: &str, asks: &str) -> ExitCode {
 }
 
 fn sample<L: WithBlockers>(blockers: usize, asks: u32) -> Figures {
-    static BLOCKS: AtomicU64 = AtomicU64::new(0);
     // Dropping the runtime would wait for its workers, which may never become free.
     let runtime = Box::leak(Box::new(runtime()));
     let library = Box::leak(Box::new(L::start(runtime.handle())));
@@ -112,16 +110,15 @@ fn sample<L: WithBlockers>(blockers: usize, asks: u32) -> Figures {
         runtime.spawn(async move {
             loop {
                 L::ask_blocker(&blocker).await;
-                BLOCKS.fetch_add(1, Ordering::Relaxed);
             }
         });
     }
 
     // In this warm-up, libprocess moves the blocking type to threads of its own.
     ask_steadily(runtime.handle(), &others, asks / 2);
-    let (started, blocks_before) = (Instant::now(), BLOCKS.load(Ordering::Relaxed));
+    let (started, blocks_before) = (Instant::now(), blocks());
     let asks = ask_steadily(runtime.handle(), &others, asks);
-    let blocks = (BLOCKS.load(Ordering::Relaxed) - blocks_before) as f64 / started.elapsed().as_secs_f64();
+    let block_rate = (blocks() - blocks_before) as f64 / started.elapsed().as_secs_f64();
 
     let missing = || asks.iter().filter(|ask| ask.answered.get().is_none()).count();
     let deadline = Instant::now() + REPLY_WAIT_MAX;
@@ -131,7 +128,7 @@ fn sample<L: WithBlockers>(blockers: usize, asks: u32) -> Figures {
     let latency = |ask: &Ask| ask.answered.get().unwrap_or(&deadline).duration_since(ask.due);
     let latencies = asks.iter().map(|ask| u32::try_from(latency(ask).as_nanos()).unwrap_or(u32::MAX));
     let sample = Sample::default().with_latencies(latencies.collect());
-    [sample.p50 / 1e6, sample.p99 / 1e6, missing() as f64, blocks]
+    [sample.p50 / 1e6, sample.p99 / 1e6, missing() as f64, block_rate]
 }
 
 struct Ask {

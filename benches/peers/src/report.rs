@@ -122,7 +122,7 @@ impl Results {
             print!("{:14}", row.name);
             for rounds in samples {
                 let (first, second) = pair(&rounds.iter().copied().fold(Sample::default(), Sample::best));
-                print!("{:>16}", format!("{}/{}", number(first), number(second)));
+                print!(" {:>15}", format!("{}/{}", number(first), number(second)));
             }
             println!();
         }

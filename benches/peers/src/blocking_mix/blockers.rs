@@ -1,5 +1,7 @@
 //! An actor whose handler blocks, for each library. None of them is told that it does.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use actix::Actor as _;
 use kameo::actor::Spawn as _;
 use ractor::{ActorProcessingErr, RpcReplyPort};
@@ -28,9 +30,17 @@ pub(super) struct Blocker;
 
 struct Block;
 
+static BLOCKS: AtomicU64 = AtomicU64::new(0);
+
+/// Returns how many blocking handlers have finished.
+pub(super) fn blocks() -> u64 {
+    BLOCKS.load(Ordering::Relaxed)
+}
+
 /// Stands in for a synchronous database call.
 fn block() {
     std::thread::sleep(super::BLOCK);
+    BLOCKS.fetch_add(1, Ordering::Relaxed);
 }
 
 impl WithBlockers for Tokio {
