@@ -44,6 +44,24 @@ impl<T> Future<T> {
     }
 }
 
+impl<T: Send + 'static> Future<T> {
+    /// Returns a future whose [discard](Future::discard) does not interrupt the operation, and which still
+    /// completes with its outcome. To the producer, a discard looks as if this future had been dropped: a
+    /// promise without discard hooks is no longer [wanted](Promise::is_wanted).
+    #[must_use]
+    pub fn uninterrupted(self) -> Self {
+        if !self.is_pending() {
+            return self;
+        }
+        let (promise, future) = Promise::pair();
+        if let Some(producer) = self.upstream() {
+            promise.on_discard(move || producer.lose_interest());
+        }
+        self.on_any(move |outcome| promise.complete(outcome));
+        future
+    }
+}
+
 impl<T> std::future::Future for CancelOnDrop<T> {
     type Output = Result<T, FutureError>;
 

@@ -9,6 +9,8 @@ use super::nesting;
 pub(super) enum Discard {
     /// Not requested, and no hook is registered.
     NoHooks,
+    /// The same, and the callback only waits for the operation to end.
+    Unwanted,
     Hook(Hook),
     Hooks(Vec<Hook>),
     /// A request completes the future immediately, because there is no operation to stop.
@@ -44,7 +46,7 @@ impl Discard {
         match self {
             Self::Hook(hook) => hook.run(),
             Self::Hooks(hooks) => hooks.into_iter().for_each(Hook::run),
-            Self::NoHooks | Self::Ends | Self::Requested => {}
+            Self::NoHooks | Self::Unwanted | Self::Ends | Self::Requested => {}
         }
     }
 
@@ -81,8 +83,16 @@ impl Upstream {
             shared.request_discard();
         }
     }
+
+    /// Tells the producer that nobody needs the outcome, without interrupting it.
+    pub(super) fn lose_interest(&self) {
+        if let Some(shared) = self.0.upgrade() {
+            shared.lose_interest();
+        }
+    }
 }
 
 pub(super) trait RequestDiscard: Send + Sync {
     fn request_discard(&self);
+    fn lose_interest(&self);
 }

@@ -60,6 +60,18 @@ impl<T: Send> RequestDiscard for Shared<T> {
     fn request_discard(&self) {
         Shared::request_discard(self);
     }
+
+    fn lose_interest(&self) {
+        let mut state = self.state.lock();
+        match state.discard {
+            Discard::NoHooks => state.discard = Discard::Unwanted,
+            Discard::Ends => {
+                drop(state);
+                Shared::request_discard(self);
+            }
+            _ => {}
+        }
+    }
 }
 
 impl<T> State<T> {
@@ -199,9 +211,10 @@ impl<T> Shared<T> {
         self.discarded.load(Ordering::Acquire) && !self.has_ended()
     }
 
-    /// Returns `true` if a callback is registered for the outcome.
+    /// Returns `true` if a callback needs the outcome.
     pub(super) fn has_callback(&self) -> bool {
-        matches!(self.state.lock().progress, Progress::Callback(_))
+        let state = self.state.lock();
+        matches!(state.progress, Progress::Callback(_)) && !matches!(state.discard, Discard::Unwanted)
     }
 
     /// Takes the outcome, or registers `waker` for `handle`, replacing its previous waker.
