@@ -143,7 +143,8 @@ impl Cluster {
             *phase = Phase::Joining;
             Ok(())
         })?;
-        self.0.node.run(member::run(Arc::clone(&self.0)));
+        // A lease renewal must not wait in the actors' run queue.
+        self.0.node.run_io(member::run(Arc::clone(&self.0)));
         let outcome = |phase: &Phase| match phase {
             Phase::New | Phase::Joining => None,
             Phase::Joined => Some(Ok(())),

@@ -1,4 +1,6 @@
 //! The task that keeps a node in its cluster, from the join to the leave.
+//!
+//! It runs on tokio's threads, so that lease renewals never wait behind handlers. It must not block.
 
 mod departure;
 mod farewell;

@@ -29,6 +29,8 @@ pub use zookeeper::ZooKeeperStore;
 pub type StoreFuture<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 
 /// An engine that grants leases. One value stands for the entries of one cluster.
+///
+/// Its futures and those of its leases run on tokio's threads, and must not block.
 pub trait LeaseStore: Send + Sync + 'static {
     /// Creates a lease for `node`, which expires unless it is renewed within about `ttl`.
     fn grant<'a>(&'a self, node: &'a Node, ttl: Duration) -> StoreFuture<'a, Arc<dyn Lease>>;
