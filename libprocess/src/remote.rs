@@ -8,7 +8,7 @@
 //! has read everything from the previous one. If the previous connection broke, the peer may still have
 //! unread messages from it, and delivers those first.
 //!
-//! With [`NodeBuilder::duplex`](crate::NodeBuilder::duplex), two nodes share one connection in both directions.
+//! Two nodes share [one connection](crate::guide::remote#one-connection) in both directions, if both can.
 //!
 //! A [`RemotePid`] sends a typed [`Request`] and waits for its reply.
 //!

@@ -91,7 +91,7 @@ fn parse(line: &str) -> Option<(&str, i64)> {
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let directory = env::var_os("BANK_DIRECTORY").map_or_else(|| env::temp_dir().join("bank"), PathBuf::from);
     fs::create_dir_all(&directory)?;
-    let node = Node::builder().duplex().start().await?;
+    let node = Node::builder().start().await?;
     let mut builder = Cluster::builder().lease_ttl(Duration::from_secs(4));
     if let Ok(url) = env::var("LEASE_STORE") {
         builder = builder.store(store::from_url(&url)?);
@@ -111,7 +111,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
             println!("expected a name of letters and digits, and a whole number");
             continue;
         };
-        match accounts.get(name).run_to_completion().ask(&Deposit(cents)).await {
+        match accounts.get(name).ask(&Deposit(cents)).await {
             Ok(Ok(balance)) => println!("{name} has {balance}, on {:?}", cluster.owner(name)),
             Ok(Err(reason)) => println!("refused: {reason}"),
             Err(error) if error.handler_may_have_run() => println!("outcome unknown: {error}"),

@@ -81,8 +81,7 @@ impl ClusterBuilder {
         self
     }
 
-    /// Makes the node only ask. It owns no shards, is not a [member](Cluster::members), and needs no reachable port if it
-    /// uses [`duplex`](libprocess::NodeBuilder::duplex).
+    /// Makes the node only ask. It owns no shards, is not a [member](Cluster::members), and needs no reachable port.
     pub fn client_only(mut self) -> Self {
         self.settings.role = Role::Client;
         self

@@ -11,7 +11,7 @@
 //!
 //! A service has four steps:
 //!
-//! 1. Start a node with [`duplex`](libprocess::NodeBuilder::duplex). Across machines, it must
+//! 1. Start a node. Across machines, it must
 //!    [bind](libprocess::NodeBuilder::bind) to an address that the other members can reach. Anyone who can connect to it
 //!    can send requests, unless its TLS settings require a certificate.
 //! 2. Build a [`Cluster`](crate::Cluster) on a [store](crate::store), and register each kind of actor with
@@ -73,8 +73,8 @@
 //! * Reply only after the save. What is saved only in `on_stop` survives a handover, but not a crash.
 //! * After a save that has failed or timed out, terminate the actor. Its successor has a greater token, so a late write
 //!   cannot overwrite anything, and it loads what is really stored.
-//! * Send such requests with [`run_to_completion`](crate::ClusterPid::run_to_completion), so that a timeout does not cancel
-//!   a handler in the middle of its save.
+//! * A caller that times out or disconnects does not interrupt a handler in the middle of its save. Do not use
+//!   [`cancel_on_drop`](crate::ClusterPid::cancel_on_drop) for such requests.
 //!
 //! # Limits
 //!

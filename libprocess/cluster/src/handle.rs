@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Either, select};
-use libprocess::remote::{AskError, Codec, Request};
+use libprocess::remote::{AskError, Codec, RemotePid, Request};
 use tracing::warn;
 
 use crate::envelope::{self, NAME_BYTES_MAX, ROUTED, Urgency};
@@ -44,7 +44,8 @@ pub struct ClusterPid {
     keys: Keys,
     key: Arc<str>,
     timeout: Duration,
-    runs_to_completion: bool,
+    /// Applies the rule for a caller that goes away.
+    if_gone: fn(&RemotePid) -> RemotePid,
 }
 
 /// An encoded request.
@@ -72,7 +73,7 @@ impl Keys {
             keys: self.clone(),
             key: key.as_ref().into(),
             timeout: DEFAULT_TIMEOUT,
-            runs_to_completion: false,
+            if_gone: RemotePid::clone,
         }
     }
 }
@@ -85,11 +86,16 @@ impl ClusterPid {
         Self { timeout, ..self.clone() }
     }
 
-    /// Returns a handle whose asks never interrupt a handler that has started, as
-    /// [`RemotePid::run_to_completion`](libprocess::remote::RemotePid::run_to_completion) does. Use it for handlers that save.
+    /// Returns a handle whose asks also interrupt a handler that has started, as [`RemotePid::cancel_on_drop`] does.
+    #[must_use]
+    pub fn cancel_on_drop(&self) -> Self {
+        Self { if_gone: RemotePid::cancel_on_drop, ..self.clone() }
+    }
+
+    /// Returns a handle whose queued asks outlive their caller, as [`RemotePid::run_to_completion`] does.
     #[must_use]
     pub fn run_to_completion(&self) -> Self {
-        Self { runs_to_completion: true, ..self.clone() }
+        Self { if_gone: RemotePid::run_to_completion, ..self.clone() }
     }
 
     /// Sends `request` to the actor's [handler](libprocess::Context::install_request) and waits for the reply. Nothing is
@@ -110,8 +116,9 @@ impl ClusterPid {
     ///
     /// # Cancel safety
     ///
-    /// Dropping the future or reaching the timeout cancels the request on the owner: it is skipped if it is still queued,
-    /// and an async handler is dropped at its current `await`, unless it [runs to completion](Self::run_to_completion).
+    /// If the future is dropped, times out or loses its connection, a request that is still queued is skipped.
+    /// A handler that has started finishes, unless [its author](Request::CANCEL_ON_DROP) or
+    /// [`ClusterPid::cancel_on_drop`] says otherwise.
     pub fn ask<Q: Request>(
         &self,
         request: &Q,
@@ -149,7 +156,7 @@ impl ClusterPid {
     /// Fails with [`AskError::Overloaded`] if 65,536 requests or 64 MiB are queued, and otherwise like an ask that is not sent.
     pub fn try_tell<Q: Request>(&self, request: &Q) -> Result<(), AskError> {
         let message = self.message(Q::NAME, <Q::Codec as Codec<Q>>::encode(request))?;
-        let to = Self { timeout: TELL_TIMEOUT, runs_to_completion: true, ..self.clone() };
+        let to = Self { timeout: TELL_TIMEOUT, ..self.run_to_completion() };
         self.shared().outbox.push(to, Message { mode: Mode::Tell, ..message })
     }
 
@@ -254,8 +261,7 @@ impl ClusterPid {
         };
         let envelope =
             envelope::encode(owner.lease, urgency, [kind, &self.key, message.name], &message.payload);
-        let router = owner.router.with_timeout(timeout);
-        let router = if self.runs_to_completion { router.run_to_completion() } else { router };
+        let router = (self.if_gone)(&owner.router.with_timeout(timeout));
         match select(router.ask_raw(ROUTED, envelope), pin!(owner.is_lost.wait_until(|is_lost| *is_lost)))
             .await
         {

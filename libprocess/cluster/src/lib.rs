@@ -31,7 +31,7 @@
 //! }
 //!
 //! # libprocess::run(async {
-//! let node = Node::builder().duplex().start().await?;
+//! let node = Node::builder().start().await?;
 //! let cluster = Cluster::builder().spawn(&node)?;
 //! let pages = cluster.keyed("pages", Duration::from_secs(600), |_activation| Page(0))?;
 //! cluster.join().await?;

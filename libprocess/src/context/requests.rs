@@ -23,9 +23,8 @@ impl<P: Process> Context<P> {
         });
     }
 
-    /// Like [`Context::install_request`], for an [async handler](AsyncMessageHandler). If the caller cancels the
-    /// request or its deadline passes, the handler is dropped at its current `await`, unless the caller lets it
-    /// [run to completion](crate::remote::RemotePid::run_to_completion).
+    /// Like [`Context::install_request`], for an [async handler](AsyncMessageHandler). Once it has started, it
+    /// finishes even if its caller goes away, unless you [say otherwise](Request::CANCEL_ON_DROP).
     pub fn install_request_async<Q: Request>(&mut self, handler: impl AsyncMessageHandler<P, Q, Q::Reply>) {
         self.install_request_future(move |_, cx, request: Q| {
             let (promise, reply) = Promise::pair();
@@ -35,7 +34,8 @@ impl<P: Process> Context<P> {
     }
 
     /// Like [`Context::install_request`], for a handler that returns a future of the reply. The actor handles other
-    /// messages in the meantime. Cancellation [discards](Future::discard) the future.
+    /// messages in the meantime. If the caller goes away, the future's promise is no longer
+    /// [wanted](Promise::is_wanted), but its operation goes on, unless you [say otherwise](Request::CANCEL_ON_DROP).
     pub fn install_request_future<Q: Request>(
         &mut self,
         handler: impl Fn(&mut P, &mut Context<P>, Q) -> Future<Q::Reply> + Send + Sync + 'static,

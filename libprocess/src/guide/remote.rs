@@ -119,24 +119,44 @@
 //! ```
 //!
 //! A request is sent at most once, and its error says whether the
-//! [handler may have run](crate::remote::AskError::handler_may_have_run). A timeout or a dropped future cancels the request on the
-//! other node, unless you let a started handler [run to completion](crate::remote::RemotePid::run_to_completion). A restarted caller never receives a
+//! [handler may have run](crate::remote::AskError::handler_may_have_run). A restarted caller never receives a
 //! reply meant for its predecessor. Remote calls work over TLS and in the simulator, but not with C++ nodes.
+//!
+//! `Json` delivers exactly the numbers that it was given. JSON has no NaN or infinity, so a request or reply
+//! that contains one fails.
+//!
+//! # When the caller goes away
+//!
+//! A caller goes away when it drops the future, times out, loses its connection or crashes.
+//!
+//! | Setting | A queued request | A handler that has started |
+//! |---|---|---|
+//! | None | is skipped | finishes |
+//! | [`Request::CANCEL_ON_DROP`](crate::remote::Request::CANCEL_ON_DROP), by the handler's author | is skipped | is dropped at its current `await` |
+//! | [`cancel_on_drop`](crate::remote::RemotePid::cancel_on_drop), by the caller | is skipped | is dropped at its current `await` |
+//! | [`run_to_completion`](crate::remote::RemotePid::run_to_completion), by the caller | runs, unless it times out | always finishes |
+//!
+//! An actor that keeps the promises of long polls should drop those that are no longer
+//! [wanted](crate::Promise::is_wanted). Until then, they count toward the node's 65,536 requests in flight.
 //!
 //! # One connection
 //!
-//! By default, each node sends on a connection that it has opened, as C++ libprocess does. Replies then arrive on the
-//! caller's own port, so both nodes must [bind](crate::NodeBuilder::bind) to a reachable address instead of loopback.
+//! Two nodes share one connection in both directions:
 //!
-//! Nodes with [`duplex`](crate::NodeBuilder::duplex) share one connection instead. Use it in new programs: a caller
-//! behind NAT gets its replies, asks are faster, heartbeats detect a peer that hangs, and a request that could not be sent
-//! [says so](crate::remote::AskError::NotSent). Such a node still works with all others.
+//! * The reply to an ask returns on the caller's connection, so a caller needs no reachable port.
+//! * [Heartbeats](crate::NodeBuilder::heartbeat_timeout) break the links to a node that has been silent for 20
+//!   seconds. They start with the first message, and never wait behind handlers.
+//! * A node that this one connects to can send it messages, which pass the
+//!   [access policy](crate::NodeBuilder::access_policy).
 //!
-//! ```
-//! # libprocess::run(async {
-//! let node = libprocess::Node::builder().duplex().start().await?;
-//! # std::io::Result::Ok(()) }).unwrap().unwrap();
-//! ```
+//! Messages other than replies use an incoming connection only once its address is proven. Either the access
+//! policy [vouches](crate::http::AccessPolicy::proves_address) for it, or this node connects to the address, and
+//! the two nodes close one of their two connections. Until then, a reply can overtake a message that its
+//! handler has sent.
+//!
+//! A node offers this in a header of its first message, and does not wait for the answer. C++ libprocess and
+//! [simplex](crate::NodeBuilder::simplex) nodes ignore the header. Each side then sends on a connection that it has
+//! opened, without heartbeats, so both must [bind](crate::NodeBuilder::bind) to an address that the other can reach.
 //!
 //! # One owner for each key
 //!

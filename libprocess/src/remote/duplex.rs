@@ -73,25 +73,22 @@ impl Sockets {
 }
 
 impl NodeBuilder {
-    /// Lets this node share one connection, in both directions, with each node that also has this option. Other
-    /// nodes, including those of C++ libprocess, get a connection in each direction.
-    ///
-    /// * The reply to an [ask](crate::remote::RemotePid::ask) returns on the caller's connection, so the caller
-    ///   needs no reachable port.
-    /// * An ask whose connection could not be established fails with
-    ///   [`AskError::NotSent`](crate::remote::AskError::NotSent).
-    /// * [Heartbeats](Self::heartbeat_timeout) detect a node that has stopped responding.
-    /// * A node that this one connects to can send it messages, which pass the
-    ///   [access policy](Self::access_policy).
-    ///
-    /// Other messages use an incoming connection only once its address is proven. Either the access policy
-    /// [vouches](crate::http::AccessPolicy::proves_address) for it, or this node connects to the address, and the
-    /// two nodes close one of their two connections. Until then, a reply can overtake a message that its
-    /// handler has sent.
+    /// Makes this node share one connection, in both directions, with each node that can. This is the
+    /// default, so the call only undoes [`simplex`](Self::simplex). The
+    /// [guide](crate::guide::remote#one-connection) describes such connections.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     #[doc(alias("bidirectional", "nat"))]
     pub fn duplex(mut self) -> Self {
-        self.remote.is_duplex = true;
+        self.remote.is_simplex = false;
+        self
+    }
+
+    /// Makes this node send only on connections that it has opened, as C++ libprocess does. It needs a port
+    /// that other nodes can reach, also for replies. There are no heartbeats, so a link to a node that hangs
+    /// holds until TCP gives up.
+    #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
+    pub fn simplex(mut self) -> Self {
+        self.remote.is_simplex = true;
         self
     }
 
@@ -100,7 +97,7 @@ impl NodeBuilder {
     /// enough for this value.
     ///
     /// Heartbeats start when the other node has accepted a connection's first message. Until then, it cannot be told
-    /// from a node that does not know them. The setting has no effect without `duplex`.
+    /// from a node that does not know them. A [simplex](Self::simplex) node has no heartbeats.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     pub fn heartbeat_timeout(mut self, timeout: Duration) -> Self {
         self.remote.heartbeat_timeout = Some(timeout);
@@ -119,7 +116,7 @@ impl Node {
         !is_dialed && peers.incoming.proven(address).is_some()
     }
 
-    /// Connects the node's server to its duplex connections, if they are enabled.
+    /// Connects the node's server to its duplex connections, unless it is simplex.
     pub(crate) fn serve_duplex(&self, server: &Arc<Server>) {
         let Transport::Sockets(sockets) = &self.remote().transport else { return };
         let Some(duplex) = &sockets.duplex else { return };

@@ -15,7 +15,7 @@ pub(crate) struct Settings {
     network: Option<Arc<dyn Network>>,
     faults: Option<Faults>,
     pub(crate) policy: Option<Arc<dyn AccessPolicy>>,
-    pub(super) is_duplex: bool,
+    pub(super) is_simplex: bool,
     pub(super) heartbeat_timeout: Option<Duration>,
 }
 
@@ -30,7 +30,7 @@ impl Settings {
         let transport = match self.network {
             Some(network) => Transport::Custom(Arc::new(CustomNetwork::new(network))),
             None => {
-                let duplex = self.is_duplex.then(|| Duplex::new(self.heartbeat_timeout));
+                let duplex = (!self.is_simplex).then(|| Duplex::new(self.heartbeat_timeout));
                 Transport::sockets(tls, self.policy, duplex, local_only)
             }
         };
@@ -62,7 +62,7 @@ impl fmt::Debug for Settings {
         f.debug_struct("Settings")
             .field("network", &network)
             .field("faults", &self.faults)
-            .field("is_duplex", &self.is_duplex)
+            .field("is_simplex", &self.is_simplex)
             .finish()
     }
 }

@@ -45,7 +45,9 @@ fn replies_match_their_requests(sim: &mut Simulation) {
         boot.node.run(async move {
             for value in first.. {
                 match echo.ask(&Echo { value }).await {
-                    Err(AskError::Timeout | AskError::ConnectionLost) => clock.sleep(SECOND).await.unwrap(),
+                    Err(AskError::Timeout | AskError::ConnectionLost | AskError::NotSent(_)) => {
+                        clock.sleep(SECOND).await.unwrap()
+                    }
                     reply => {
                         assert_eq!(reply, Ok(value));
                         replies.fetch_add(1, Ordering::Relaxed);

@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use libprocess::bounded::Bound;
 use libprocess::remote::{AskError, Json, RemotePid, Request};
-use libprocess::{Clock, Context, Future, Node, Process, Promise, Time, Upid};
+use libprocess::{Clock, Context, Future, Node, NodeBuilder, Pid, Process, Promise, Time, Upid};
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinHandle;
 
+use super::relay::eventually;
 use crate::actors::{SECOND, Table};
 
 macro_rules! request {
@@ -29,6 +30,8 @@ request!(OtherReply(u32), "Halve", bool);
 request!(Hang(), "Hang", ());
 request!(Fail(), "Fail", ());
 request!(Unknown(), "Unknown", ());
+request!(Write(u32), "Write", ());
+request!(Watch(), "Watch", ());
 
 #[derive(Default)]
 pub(crate) struct Server {
@@ -55,7 +58,11 @@ struct Nodes {
 
 impl Nodes {
     async fn start() -> Self {
-        let start = async || Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
+        Self::start_with(Node::builder).await
+    }
+
+    async fn start_with(builder: fn() -> NodeBuilder) -> Self {
+        let start = async || builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
         Self { here: start().await, there: start().await }
     }
 
@@ -67,7 +74,7 @@ impl Nodes {
     async fn hang(&self, id: &str) -> JoinHandle<Result<(), AskError>> {
         let (hanging, is_hanging) = Promise::pair();
         self.there.spawn_bounded_as(id, Server { hanging: Some(hanging) }, Bound::wait(1)).unwrap();
-        let ask = tokio::spawn(self.remote(id).with_timeout(SECOND).ask(&Hang()));
+        let ask = tokio::spawn(self.remote(id).with_timeout(SECOND).cancel_on_drop().ask(&Hang()));
         is_hanging.await.unwrap();
         ask
     }
@@ -92,7 +99,7 @@ async fn replies_and_errors_are_typed_on_another_node_and_on_the_same() {
 }
 
 #[tokio::test]
-async fn drop_or_either_deadline_cancels_the_remote_handler() {
+async fn cancel_on_drop_lets_a_drop_or_either_deadline_interrupt_the_handler() {
     let nodes = Nodes::start().await;
     nodes.hang("dropped").await.abort();
     let late = nodes.hang("late").await;
@@ -130,7 +137,7 @@ async fn local_only_node_neither_listens_nor_connects() {
     Node::builder().bind(there.address()).local_only().start().await.expect("it does not bind the address");
     let here = Node::builder().local_only().start().await.unwrap();
     let server = RemotePid::new(&here, Upid::new("server", there.address()));
-    assert_eq!(server.ask(&Halve(2)).await, Err(AskError::ConnectionLost));
+    assert!(matches!(server.ask(&Halve(2)).await, Err(AskError::NotSent(_))));
     for text in ["a", "@host:1", "a@host", "a@:1", "a@host:65536", "a@::1:1", "a@http://host:1"] {
         assert!(RemotePid::parse(&here, text).is_err(), "{text}");
     }
@@ -153,38 +160,128 @@ async fn graceful_shutdown_delivers_the_replies_in_flight() {
     }
 }
 
-#[tokio::test]
-async fn timeout_can_leave_a_started_handler_to_finish_and_still_skips_a_queued_one() {
-    request!(Write(u32), "Write", ());
-    let nodes = Nodes::start().await;
-    let table = nodes.there.spawn_as("table", Table::default()).unwrap();
-    let (starts, mut started) = tokio::sync::mpsc::unbounded_channel();
-    let installed = table.ask(|_, cx| {
-        cx.install_request_future(move |_, cx, Write(row)| {
-            let starts = starts.clone();
-            cx.continue_async(async move |table, cx| {
+/// A table that is writing row 1, while the request for row 2 is queued.
+struct Writes {
+    table: Pid<Table>,
+    asks: [JoinHandle<Result<(), AskError>>; 2],
+    /// Becomes unwanted when the server learns that a later request's caller has gone.
+    watcher: Promise<()>,
+    watch: JoinHandle<Result<(), AskError>>,
+}
+
+impl Writes {
+    async fn begin(nodes: &Nodes, configure: fn(&RemotePid) -> RemotePid) -> Self {
+        let table = nodes.there.spawn_as("table", Table::default()).unwrap();
+        let (starts, mut started) = tokio::sync::mpsc::unbounded_channel();
+        let installed = table.ask(|_, cx| {
+            cx.install_request_async(async move |table: &mut Table, cx: &mut Context<Table>, Write(row)| {
                 let written = cx.node().clock().sleep(2 * SECOND);
-                starts.send(()).unwrap();
+                _ = starts.send(());
                 written.await.unwrap();
                 table.0.push(row);
-            })
+            });
+        });
+        installed.await.unwrap();
+        let remote = configure(&nodes.remote("table").with_timeout(3 * SECOND));
+        let first = tokio::spawn(remote.ask(&Write(1)));
+        started.recv().await.unwrap();
+        let second = tokio::spawn(remote.ask(&Write(2)));
+        eventually(|| table.queued_dispatches() > 0).await;
+
+        let (watchers, mut watching) = tokio::sync::mpsc::unbounded_channel();
+        let installed = nodes.there.spawn_as("news", Table::default()).unwrap().ask(|_, cx| {
+            cx.install_request_future(move |_, _, Watch()| {
+                let (watcher, news) = Promise::pair();
+                watchers.send(watcher).unwrap();
+                news
+            });
+        });
+        installed.await.unwrap();
+        let watch = tokio::spawn(nodes.remote("news").with_timeout(3 * SECOND).ask(&Watch()));
+        Self { table, asks: [first, second], watcher: watching.recv().await.unwrap(), watch }
+    }
+
+    async fn drop_asks(&mut self) {
+        for ask in self.asks.iter_mut().chain([&mut self.watch]) {
+            ask.abort();
+            assert!(ask.await.unwrap_err().is_cancelled());
+        }
+    }
+
+    /// Waits until the server knows that the caller has gone, and lets the table work.
+    async fn rows(self, nodes: &Nodes) -> Vec<u32> {
+        eventually(|| !self.watcher.is_wanted()).await;
+        assert!(!self.watcher.discard_requested());
+        for _ in 0..2 {
+            nodes.there.clock().settle().await;
+            nodes.there.clock().advance(2 * SECOND).await;
+        }
+        self.table.ask(Table::rows).await.unwrap()
+    }
+}
+
+#[tokio::test]
+async fn dropped_ask_finishes_if_it_has_started_and_is_skipped_otherwise() {
+    let nodes = Nodes::start().await;
+    let mut writes = Writes::begin(&nodes, RemotePid::clone).await;
+    writes.drop_asks().await;
+    assert_eq!(writes.rows(&nodes).await, [1]);
+}
+
+#[tokio::test]
+async fn late_ask_finishes_if_it_has_started_and_is_skipped_otherwise() {
+    let nodes = Nodes::start().await;
+    let mut writes = Writes::begin(&nodes, RemotePid::clone).await;
+    nodes.here.clock().advance(3 * SECOND).await;
+    for ask in &mut writes.asks {
+        assert_eq!(ask.await.unwrap(), Err(AskError::Timeout));
+    }
+    assert_eq!(writes.rows(&nodes).await, [1]);
+}
+
+#[tokio::test]
+async fn disconnected_ask_finishes_if_it_has_started_and_is_skipped_otherwise() {
+    for builder in [Node::builder, || Node::builder().simplex()] {
+        let nodes = Nodes::start_with(builder).await;
+        let writes = Writes::begin(&nodes, RemotePid::clone).await;
+        nodes.here.shutdown().await;
+        assert_eq!(writes.rows(&nodes).await, [1]);
+    }
+}
+
+#[tokio::test]
+async fn run_to_completion_keeps_a_queued_request_whose_caller_has_gone() {
+    let nodes = Nodes::start().await;
+    let mut writes = Writes::begin(&nodes, RemotePid::run_to_completion).await;
+    writes.drop_asks().await;
+    nodes.here.shutdown().await;
+    assert_eq!(writes.rows(&nodes).await, [1, 2]);
+}
+
+#[tokio::test]
+async fn author_can_let_a_caller_interrupt_the_handler() {
+    #[derive(Serialize, Deserialize)]
+    struct Search;
+
+    impl Request for Search {
+        const NAME: &'static str = "Search";
+        const CANCEL_ON_DROP: bool = true;
+        type Reply = ();
+        type Codec = Json;
+    }
+
+    let nodes = Nodes::start().await;
+    let (hanging, is_hanging) = Promise::pair();
+    let server = nodes.there.spawn_as("index", Server { hanging: Some(hanging) }).unwrap();
+    let installed = server.ask(|_, cx| {
+        cx.install_request_async(async |server, _, Search| {
+            server.hanging.take().unwrap().set(());
+            std::future::pending().await
         });
     });
     installed.await.unwrap();
-    let remote = nodes.remote("table").with_timeout(SECOND).run_to_completion();
-    let first = tokio::spawn(remote.ask(&Write(1)));
-    started.recv().await.unwrap();
-    let second = tokio::spawn(remote.ask(&Write(2)));
-    while table.queued_dispatches() == 0 {
-        tokio::task::yield_now().await;
-    }
-    nodes.here.clock().advance(SECOND).await;
-    for asked in [first, second] {
-        let error = asked.await.unwrap().unwrap_err();
-        assert!(error == AskError::Timeout && error.handler_may_have_run());
-    }
-    // Any cancellation would arrive before this request.
-    assert!(!nodes.remote("absent").ask(&Halve(2)).await.unwrap_err().handler_may_have_run());
-    nodes.there.clock().advance(4 * SECOND).await;
-    assert_eq!(table.ask(Table::rows).await, Ok(vec![1]));
+    let search = tokio::spawn(nodes.remote("index").ask(&Search));
+    is_hanging.await.unwrap();
+    search.abort();
+    assert_eq!(nodes.remote("index").ask(&Halve(2)).await, Ok(Ok(1)));
 }

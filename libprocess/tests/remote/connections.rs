@@ -28,14 +28,14 @@ async fn exits(pid: &Pid<Recorder>) -> usize {
 }
 
 #[tokio::test]
-async fn messages_match_the_bytes_of_cpp_libprocess() {
+async fn simplex_messages_match_the_bytes_of_cpp_libprocess() {
     let lines = include_str!("../samples/libprocess.jsonl").lines();
     let samples = lines.map(|line| serde_json::from_str::<Value>(line).unwrap());
     let sent: Vec<_> = samples.filter(|sample| sample["kind"] == "sent").collect();
     assert!(!sent.is_empty());
     for sample in sent {
         let raw_peer = RawPeer::open().await;
-        let node = node().await;
+        let node = Node::builder().simplex().start().await.unwrap();
         let pid = node.spawn_as("slave-observer(1)", Recorder::default()).unwrap();
         send(&pid, &raw_peer, "mesos.internal.PingSlaveMessage", &[8, 1]).await;
         send(&pid, &raw_peer, "mesos.internal.PongSlaveMessage", b"").await;

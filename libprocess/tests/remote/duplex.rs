@@ -32,10 +32,6 @@ impl Process for Parrot {
     }
 }
 
-fn duplex() -> NodeBuilder {
-    Node::builder().duplex()
-}
-
 async fn repeat(from: &Node, to: &Node, text: &str) -> Result<String, AskError> {
     drop(to.spawn_as("parrot", Parrot));
     RemotePid::new(from, Upid::new("parrot", to.address())).ask(&Repeat(text.to_owned())).await
@@ -59,7 +55,7 @@ async fn sharing(builder: fn() -> NodeBuilder) -> (Relayed, Relayed) {
 #[tokio::test]
 async fn caller_without_a_reachable_port_gets_its_replies() {
     let (_socket, builder) = behind_nat();
-    let (caller, server) = (builder.duplex().start().await.unwrap(), Relayed::start(duplex()).await);
+    let (caller, server) = (builder.start().await.unwrap(), Relayed::start(Node::builder()).await);
     for text in ["short".to_owned(), "long".repeat(1 << 18)] {
         assert_eq!(repeat(&caller, &server.node, &text).await, Ok(text));
     }
@@ -70,7 +66,7 @@ async fn caller_without_a_reachable_port_gets_its_replies() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn lone_and_concurrent_asks_keep_one_connection_open_past_the_idle_timeout() {
-    let (caller, server) = (duplex().start().await.unwrap(), Relayed::start(duplex()).await);
+    let (caller, server) = (Node::builder().start().await.unwrap(), Relayed::start(Node::builder()).await);
     let began = std::time::Instant::now();
     for round in (0..).take_while(|_| began.elapsed() < Duration::from_millis(2500)) {
         let texts = Vec::from_iter((0..1 + round % 7 / 6 * 30).map(|length| "x".repeat(100 * length)));
@@ -82,27 +78,27 @@ async fn lone_and_concurrent_asks_keep_one_connection_open_past_the_idle_timeout
 }
 
 #[tokio::test]
-async fn request_that_was_never_sent_says_so_only_with_the_option() {
+async fn request_that_was_never_sent_says_so() {
     let (socket, _) = behind_nat();
     let nobody = Upid::new("parrot", socket.local_addr().unwrap());
     let request = Repeat(String::new());
-    let error =
-        RemotePid::new(&duplex().start().await.unwrap(), nobody.clone()).ask(&request).await.unwrap_err();
-    assert!(matches!(&error, AskError::NotSent(cause) if cause.contains("refused")), "{error}");
-    assert!(!error.handler_may_have_run());
-    let plain = RemotePid::new(&Node::builder().start().await.unwrap(), nobody);
-    assert_eq!(plain.ask(&request).await, Err(AskError::ConnectionLost));
-    assert!(matches!(plain.ask_raw("any", "".into()).await, Err(AskError::NotSent(_))));
+    for builder in [Node::builder(), Node::builder().simplex()] {
+        let node = builder.start().await.unwrap();
+        let error = RemotePid::new(&node, nobody.clone()).ask(&request).await.unwrap_err();
+        assert!(matches!(&error, AskError::NotSent(cause) if cause.contains("refused")), "{error}");
+        assert!(!error.handler_may_have_run());
+    }
 
     let peer = RawPeer::open().await;
-    let asking = tokio::spawn(RemotePid::new(&duplex().start().await.unwrap(), peer.upid()).ask(&request));
+    let asking =
+        tokio::spawn(RemotePid::new(&Node::builder().start().await.unwrap(), peer.upid()).ask(&request));
     read_to(&mut peer.accept().await, b"0\r\n\r\n").await;
     assert_eq!(asking.await.unwrap(), Err(AskError::ConnectionLost));
 }
 
 #[tokio::test]
-async fn node_without_the_option_gets_a_connection_in_each_direction() {
-    let (new, old) = (Relayed::start(duplex()).await, Relayed::start(Node::builder()).await);
+async fn simplex_node_gets_a_connection_in_each_direction() {
+    let (new, old) = (Relayed::start(Node::builder()).await, Relayed::start(Node::builder().simplex()).await);
     for (from, to) in [(&new, &old), (&old, &new)] {
         from.link(to).await;
         from.send(to, "hello");
@@ -116,7 +112,7 @@ async fn node_without_the_option_gets_a_connection_in_each_direction() {
 
 #[tokio::test]
 async fn other_nodes_see_one_more_header_in_the_first_message_and_no_heartbeats() {
-    let node = duplex().heartbeat_timeout(Duration::ZERO).start().await.unwrap();
+    let node = Node::builder().heartbeat_timeout(Duration::ZERO).start().await.unwrap();
     let (peer, from) = (RawPeer::open().await, Upid::new("me", node.address()));
     node.send_raw(&from, &peer.upid(), "first", Vec::new());
     let mut stream = peer.accept().await;
@@ -136,7 +132,7 @@ async fn other_nodes_see_one_more_header_in_the_first_message_and_no_heartbeats(
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_keep_their_order_and_links_hold_while_connections_change() {
     const COUNT: u32 = 3000;
-    let (one, other) = (Relayed::start(duplex()).await, Relayed::start(duplex()).await);
+    let (one, other) = (Relayed::start(Node::builder()).await, Relayed::start(Node::builder()).await);
     one.link(&other).await;
     other.link(&one).await;
     for number in 0..COUNT {
@@ -167,7 +163,7 @@ async fn messages_keep_their_order_and_links_hold_while_connections_change() {
 
 #[tokio::test]
 async fn connection_stays_open_for_a_link_of_the_node_that_accepted_it() {
-    let (opener, acceptor) = sharing(|| duplex().heartbeat_timeout(Duration::from_secs(2))).await;
+    let (opener, acceptor) = sharing(|| Node::builder().heartbeat_timeout(Duration::from_secs(2))).await;
     opener.recorder.terminate();
     sleep(Duration::from_secs(3)).await;
     assert_eq!((opener.connections(), acceptor.connections(), acceptor.exits().await), (0, 1, 0));
@@ -179,7 +175,7 @@ async fn connection_stays_open_for_a_link_of_the_node_that_accepted_it() {
 
 #[tokio::test]
 async fn shutdown_of_the_accepting_node_delivers_its_messages_and_breaks_the_link() {
-    let (opener, acceptor) = sharing(duplex).await;
+    let (opener, acceptor) = sharing(Node::builder).await;
     let name = "odd[name]{|}";
     opener
         .recorder
@@ -193,7 +189,7 @@ async fn shutdown_of_the_accepting_node_delivers_its_messages_and_breaks_the_lin
 
 #[tokio::test]
 async fn missing_heartbeats_break_the_links_of_both_nodes() {
-    let (opener, acceptor) = sharing(|| duplex().heartbeat_timeout(Duration::from_secs(2))).await;
+    let (opener, acceptor) = sharing(|| Node::builder().heartbeat_timeout(Duration::from_secs(2))).await;
     acceptor.stall();
     for side in [&opener, &acceptor] {
         until(&side.recorder, |recorder| recorder.exits.len() == 1).await;
@@ -203,7 +199,7 @@ async fn missing_heartbeats_break_the_links_of_both_nodes() {
 #[tokio::test]
 async fn relink_by_either_node_replaces_a_dead_connection_without_an_exit() {
     for by_opener in [true, false] {
-        let (opener, acceptor) = sharing(duplex).await;
+        let (opener, acceptor) = sharing(Node::builder).await;
         acceptor.stall();
         let (active, passive) = if by_opener { (&opener, &acceptor) } else { (&acceptor, &opener) };
         active.relink(passive).await;
@@ -217,8 +213,8 @@ async fn relink_by_either_node_replaces_a_dead_connection_without_an_exit() {
 
 #[tokio::test]
 async fn node_that_claims_an_address_gets_only_its_own_replies() {
-    let (server, victim) = (Relayed::start(duplex()).await, Relayed::start(duplex()).await);
-    let impostor = duplex().advertise_port(victim.node.address().port()).start().await.unwrap();
+    let (server, victim) = (Relayed::start(Node::builder()).await, Relayed::start(Node::builder()).await);
+    let impostor = Node::builder().advertise_port(victim.node.address().port()).start().await.unwrap();
     let spy = impostor.spawn_as("recorder", Recorder::default()).unwrap();
     for round in 1..=3 {
         assert_eq!(repeat(&impostor, &server.node, "mine").await.unwrap(), "mine");
@@ -249,8 +245,8 @@ impl AccessPolicy for RejectAll {
 
 #[tokio::test]
 async fn policy_checks_what_arrives_on_an_outgoing_connection_except_replies() {
-    let guarded = Relayed::start(duplex().access_policy(Arc::new(RejectAll))).await;
-    let server = duplex().start().await.unwrap();
+    let guarded = Relayed::start(Node::builder().access_policy(Arc::new(RejectAll))).await;
+    let server = Node::builder().start().await.unwrap();
     assert_eq!(repeat(&guarded.node, &server, "text").await.unwrap(), "text");
 
     let peer = RawPeer::open().await;

@@ -74,7 +74,7 @@ async fn start() -> (RemotePid, Keyed<String, Worker>, mpsc::UnboundedReceiver<&
 #[tokio::test]
 async fn admission_lasts_until_the_caller_cancels_the_handler() {
     let (router, _workers, mut events, _server) = start().await;
-    let asking = tokio::spawn(router.ask_raw("any", "key".into()));
+    let asking = tokio::spawn(router.cancel_on_drop().ask_raw("any", "key".into()));
     assert_eq!(events.recv().await, Some("handling"));
     assert!(events.is_empty());
     asking.abort();

@@ -43,7 +43,7 @@ impl Cluster {
     }
 
     async fn server(&self) -> Relayed {
-        let builder = Node::builder().duplex().access_policy(Arc::new(ByAddress));
+        let builder = Node::builder().access_policy(Arc::new(ByAddress));
         Relayed::start(self.secure(builder, Subject { dns: "server", serial: 1, ..LOCALHOST })).await
     }
 }
@@ -68,7 +68,7 @@ async fn connect(builder: NodeBuilder, server: &Relayed) -> Pid<Recorder> {
 async fn certificate_lets_a_node_without_a_reachable_port_receive_messages_until_it_is_revoked() {
     let cluster = Cluster::new();
     let (server, (_socket, builder)) = (cluster.server().await, behind_nat());
-    let client = connect(cluster.secure(builder.duplex(), CLIENT), &server).await;
+    let client = connect(cluster.secure(builder, CLIENT), &server).await;
     until(&client, |recorder| recorder.notes.len() == 1).await;
     assert!(server.node.uses_incoming_connection(client.upid().address()));
     std::fs::write(cluster.authority.path("revoked"), "02").unwrap();
@@ -81,17 +81,17 @@ async fn certificate_for_another_address_proves_nothing() {
     let cluster = Cluster::new();
     let (server, (_socket, builder)) = (cluster.server().await, behind_nat());
     let subject = Subject { ip: Some("127.0.0.9"), ..CLIENT };
-    let client = connect(cluster.secure(builder.duplex(), subject), &server).await;
+    let client = connect(cluster.secure(builder, subject), &server).await;
     until(&server.recorder, |recorder| recorder.exits.len() == 1).await;
     assert_eq!(bodies(&client).await.len(), 0);
 }
 
 #[tokio::test]
 async fn owner_of_a_port_displaces_a_neighbor_that_claims_it() {
-    for builder in [Node::builder(), Node::builder().duplex()] {
+    for builder in [Node::builder().simplex(), Node::builder()] {
         let cluster = Cluster::new();
         let (server, owner) = (cluster.server().await, Relayed::start(cluster.secure(builder, CLIENT)).await);
-        let claiming = Node::builder().duplex().advertise_port(owner.node.address().port());
+        let claiming = Node::builder().advertise_port(owner.node.address().port());
         let subject = Subject { dns: "neighbor", serial: 3, ..LOCALHOST };
         let neighbor = connect(cluster.secure(claiming, subject), &server).await;
         until(&neighbor, |recorder| recorder.notes.len() == 1).await;
@@ -109,7 +109,7 @@ async fn renewal_and_revocation_of_either_certificate_break_no_link() {
     for renewed in [CLIENT, Subject { dns: "server", serial: 1, ..LOCALHOST }] {
         let cluster = Cluster::new();
         let server = cluster.server().await;
-        let client = Relayed::start(cluster.secure(Node::builder().duplex(), CLIENT)).await;
+        let client = Relayed::start(cluster.secure(Node::builder(), CLIENT)).await;
         for (from, to) in [(&client, &server), (&server, &client)] {
             from.link(to).await;
             from.send(to, "before");

@@ -24,8 +24,9 @@ pub struct Agent {
 impl Agent {
     /// Configures a node to host an agent. The agent handles paths without a process ID prefix, and its
     /// read-only and read-write authentication realms also cover the node's own endpoints.
+    /// The node is [simplex](NodeBuilder::simplex), so that no missed heartbeat breaks a link and ends tasks.
     pub fn prepare(node: NodeBuilder) -> NodeBuilder {
-        crate::access::prepare(node)
+        crate::access::prepare(node.simplex())
     }
 
     /// Starts an agent on a [prepared](Agent::prepare) node. The agent recovers the state checkpointed in its

@@ -74,8 +74,9 @@ pub enum StartError {
 impl Master {
     /// Configures a node to host a master. The master then serves paths that name no process, and the node's
     /// built-in endpoints require the same authentication as the master's read-only and read-write endpoints.
+    /// The node is [simplex](NodeBuilder::simplex), so that no missed heartbeat breaks a link and ends tasks.
     pub fn prepare(node: NodeBuilder) -> NodeBuilder {
-        crate::access::prepare(node)
+        crate::access::prepare(node.simplex())
     }
 
     /// Starts a master on a [prepared](Master::prepare) node, as the process `master`.

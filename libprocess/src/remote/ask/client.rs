@@ -1,7 +1,6 @@
 //! The asks that a node has sent and that await a reply.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::sync::Arc;
 
 use futures::FutureExt;
@@ -9,7 +8,7 @@ use parking_lot::Mutex;
 
 use super::Outcome;
 use super::error::AskError;
-use super::wire::{self, EncodedRequest, Message};
+use super::wire::{self, EncodedRequest, IfGone, Message};
 use crate::pid::Hook;
 use crate::remote::peer::Peer;
 use crate::remote::token::Token;
@@ -23,15 +22,7 @@ pub(in crate::remote) struct OutgoingAsks(Mutex<BTreeMap<u64, PendingAsk>>);
 struct PendingAsk {
     to: Upid,
     token: Token,
-    unsent: Unsent,
     promise: Promise<Outcome>,
-}
-
-/// The error of a request that was never sent.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Unsent {
-    ConnectionLost,
-    NotSent,
 }
 
 /// Cancels an ask when dropped, unless it has completed.
@@ -55,13 +46,13 @@ impl Drop for CancelGuard<'_> {
 
 impl Node {
     /// Sends a request and waits for its reply or the loss of the connection.
-    pub(super) async fn ask_encoded(&self, to: &Upid, request: EncodedRequest, unsent: Unsent) -> Outcome {
+    pub(super) async fn ask_encoded(&self, to: &Upid, request: EncodedRequest) -> Outcome {
         let (number, (promise, reply)) = (self.next_number(), Promise::pair());
         let is_virtual = self.clock().tracks() || self.runtime().is_own();
         let circumstances = is_virtual.then(|| (self.now().as_nanos(), to, &request.name, &request.payload));
         let token = self.remote().tokens.ask_token(number, circumstances);
-        self.remote().outgoing.0.lock().insert(number, PendingAsk { to: to.clone(), token, unsent, promise });
-        let _guard = CancelGuard { node: self, number, sends_cancel: !request.runs_to_completion };
+        self.remote().outgoing.0.lock().insert(number, PendingAsk { to: to.clone(), token, promise });
+        let _guard = CancelGuard { node: self, number, sends_cancel: request.if_gone != IfGone::Run };
         let node = self.downgrade();
         let disconnected = move |_| {
             if let Some(node) = node.upgrade() {
@@ -74,14 +65,13 @@ impl Node {
             self.send_ask_message(to, token, &request);
         } else if let Some(sockets) = self.remote().sockets_without_faults() {
             let (name, body) = wire::encode(token, &request);
-            connected =
-                self.send_request(sockets, to, (name, &body), (number, Box::new(disconnected)), unsent)?;
+            connected = self.send_request(sockets, to, (name, &body), (number, Box::new(disconnected)))?;
         } else if self.remote().watch(to.address(), number, Owner::Local, Box::new(disconnected)) {
             self.send_ask_message(to, token, &request);
         }
         let outcome = reply.await.unwrap_or(Err(AskError::ConnectionLost));
         match connected.filter(|_| outcome.is_err()).and_then(FutureExt::now_or_never) {
-            Some(Err(cause)) => Err(unsent.error(&cause)),
+            Some(Err(cause)) => Err(AskError::NotSent(cause.to_string())),
             _ => outcome,
         }
     }
@@ -94,7 +84,6 @@ impl Node {
         to: &Upid,
         (name, body): (&str, &[u8]),
         (number, hook): (u64, Hook),
-        unsent: Unsent,
     ) -> Result<Option<Future<()>>, AskError> {
         if sockets.duplex.is_some() && self.remote().outgoing.0.lock().len() == 1 {
             let mut peers = sockets.peers.lock();
@@ -109,12 +98,12 @@ impl Node {
         }
         let prepare = |peer: &mut Peer| {
             peer.hooks.insert(number, hook);
-            (unsent == Unsent::NotSent).then(|| peer.handshake.wait())
+            Some(peer.handshake.wait())
         };
         let sent = sockets.send(Purpose::Link, self.asks_pid(), to, name, body, prepare);
         sent.ok_or_else(|| {
             self.remote().remove_ask(number);
-            unsent.error(&"this node cannot open another connection")
+            AskError::NotSent("this node cannot open another connection".to_owned())
         })
     }
 
@@ -125,13 +114,8 @@ impl Node {
             return;
         }
         for number in numbers {
-            let unsent = self.remote().outgoing.0.lock().get(number).map(|ask| ask.unsent);
-            if unsent == Some(Unsent::NotSent) {
-                self.complete_ask(
-                    *number,
-                    Err(Unsent::NotSent.error(&"the connection could not be established")),
-                );
-            }
+            let cause = "the connection could not be established".to_owned();
+            self.complete_ask(*number, Err(AskError::NotSent(cause)));
         }
     }
 
@@ -151,28 +135,11 @@ impl Node {
     }
 }
 
-impl Unsent {
-    pub(super) fn error(self, cause: &dyn fmt::Display) -> AskError {
-        match self {
-            Self::ConnectionLost => AskError::ConnectionLost,
-            Self::NotSent => AskError::NotSent(cause.to_string()),
-        }
-    }
-}
-
 impl Remote {
     pub(super) fn sockets_without_faults(&self) -> Option<&Arc<Sockets>> {
         match &self.transport {
             Transport::Sockets(sockets) if self.faults.is_none() => Some(sockets),
             Transport::Sockets(_) | Transport::Custom(_) => None,
-        }
-    }
-
-    /// Returns how typed asks report a request that was never sent.
-    pub(super) fn unsent(&self) -> Unsent {
-        match &self.transport {
-            Transport::Sockets(sockets) if sockets.duplex.is_some() => Unsent::NotSent,
-            Transport::Sockets(_) | Transport::Custom(_) => Unsent::ConnectionLost,
         }
     }
 

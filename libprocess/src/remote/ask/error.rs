@@ -10,7 +10,7 @@ use std::fmt;
 pub enum AskError {
     /// The deadline passed. The handler may have run.
     Timeout,
-    /// The connection broke or could not be established, or this node shut down. The handler may have run.
+    /// The connection broke, or this node shut down. The handler may have run.
     ConnectionLost,
     /// The actor terminated or dropped the request before it replied. The handler may have run.
     Abandoned,
@@ -30,9 +30,7 @@ pub enum AskError {
     ShuttingDown,
     /// The request could not be encoded or decoded, or is too large.
     InvalidRequest(String),
-    /// The connection could not be established, for this reason. A node without
-    /// [`duplex`](crate::NodeBuilder::duplex) reports this only for [raw asks](crate::remote::RemotePid::ask_raw), and
-    /// [`ConnectionLost`](Self::ConnectionLost) for others.
+    /// The request has not reached its handler, for this reason. Usually, no connection could be established.
     NotSent(String),
 }
 
@@ -61,7 +59,7 @@ impl fmt::Display for AskError {
         f.write_str("remote ask failed: ")?;
         match self {
             Self::Timeout => f.write_str("no reply before the deadline"),
-            Self::ConnectionLost => f.write_str("the connection broke or could not be established"),
+            Self::ConnectionLost => f.write_str("the connection broke"),
             Self::Abandoned => f.write_str("the actor terminated or dropped the request"),
             Self::Failed(cause) => f.write_str(cause),
             Self::InvalidReply(cause) => write!(f, "invalid reply: {cause}"),

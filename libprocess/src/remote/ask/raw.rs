@@ -155,7 +155,7 @@ impl RawRequest {
         self
     }
 
-    /// Returns whether the caller has canceled the request, or its deadline has passed.
+    /// Returns whether the caller has canceled the request or is disconnected, or the deadline has passed.
     pub fn is_canceled(&self) -> bool {
         self.0.reply.discard_requested()
     }

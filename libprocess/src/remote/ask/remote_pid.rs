@@ -11,10 +11,9 @@ use futures::future::{BoxFuture, select_ok};
 use parking_lot::Mutex;
 
 use super::Outcome;
-use super::client::Unsent;
 use super::codec::{Codec, Request};
 use super::error::AskError;
-use super::wire::{self, EncodedRequest};
+use super::wire::{self, EncodedRequest, IfGone};
 use crate::remote::{Transport, task};
 use crate::{Node, ParseUpidError, Upid};
 
@@ -22,16 +21,14 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A handle that sends typed [requests](Request) to an actor on any node. Cloning it is cheap.
 ///
-/// It addresses the actor by id, so it stays valid when the actor or its node restarts. Unless both nodes use
-/// [`duplex`](crate::NodeBuilder::duplex), the reply arrives on a connection from the other node, which must be able to
-/// reach the [address](Node::address) of this one.
+/// It addresses the actor by id, so it stays valid when the actor or its node restarts.
 #[derive(Clone)]
 #[doc(alias("RemoteActorRef", "rpc"))]
 pub struct RemotePid {
     node: Node,
     target: Target,
     timeout: Duration,
-    runs_to_completion: bool,
+    if_gone: IfGone,
 }
 
 #[derive(Clone)]
@@ -54,7 +51,7 @@ impl RemotePid {
     }
 
     fn of(node: &Node, target: Target) -> Self {
-        Self { node: node.clone(), target, timeout: DEFAULT_TIMEOUT, runs_to_completion: false }
+        Self { node: node.clone(), target, timeout: DEFAULT_TIMEOUT, if_gone: IfGone::Skip }
     }
 
     /// Creates a handle from `id@host:port`, where the host is an IP address or a name. A name is resolved by the
@@ -91,13 +88,19 @@ impl RemotePid {
         Self { timeout, ..self.clone() }
     }
 
-    /// Returns a handle whose asks never interrupt a handler. After a timeout, a request that is still queued is
-    /// skipped, but a handler that has started runs to its end. Dropping the future has no effect on the other node.
-    ///
-    /// Use it for handlers that must not stop halfway, such as one that writes to two systems.
+    /// Returns a handle whose asks also interrupt a handler that has started, if they are dropped, time out or
+    /// lose their connection. An async handler is dropped at its current `await`, and a future that a handler
+    /// has returned is [discarded](crate::Future::discard).
+    #[must_use]
+    pub fn cancel_on_drop(&self) -> Self {
+        Self { if_gone: IfGone::Interrupt, ..self.clone() }
+    }
+
+    /// Returns a handle whose asks run to their end even if the caller goes away while they are queued. Only
+    /// the timeout skips such a request, and nothing [interrupts](Request::CANCEL_ON_DROP) its handler.
     #[must_use]
     pub fn run_to_completion(&self) -> Self {
-        Self { runs_to_completion: true, ..self.clone() }
+        Self { if_gone: IfGone::Run, ..self.clone() }
     }
 
     /// Sends `request` to the actor's [handler](crate::Context::install_request) and waits for the reply. Nothing
@@ -110,15 +113,15 @@ impl RemotePid {
     ///
     /// # Cancel safety
     ///
-    /// Dropping the future or reaching the timeout cancels the request on the other node: it is skipped if it is
-    /// still queued, and an async handler is dropped at its current `await`. To let it finish, use
-    /// [`RemotePid::run_to_completion`].
+    /// If the future is dropped, times out or loses its connection, a request that is still queued is skipped.
+    /// A handler that has started finishes, unless [its author](Request::CANCEL_ON_DROP) or
+    /// [`RemotePid::cancel_on_drop`] says otherwise.
     pub fn ask<Q: Request>(
         &self,
         request: &Q,
     ) -> impl Future<Output = Result<Q::Reply, AskError>> + Send + use<Q> {
         let payload = <Q::Codec as Codec<Q>>::encode(request).map(Bytes::from);
-        let reply = self.clone().ask_encoded(Q::NAME, payload, self.node.remote().unsent());
+        let reply = self.clone().ask_encoded(Q::NAME, payload);
         reply.map(|reply| <Q::Codec as Codec<Q::Reply>>::decode(&reply?).map_err(AskError::InvalidReply))
     }
 
@@ -139,27 +142,24 @@ impl RemotePid {
     ///
     /// # Errors
     ///
-    /// Fails in the same cases, and reports a connection that could not be established as [`AskError::NotSent`].
+    /// Fails in the same cases.
     pub fn ask_raw(&self, name: &'static str, payload: Bytes) -> BoxFuture<'static, Result<Bytes, AskError>> {
-        self.clone().ask_encoded(name, Ok(payload), Unsent::NotSent)
+        self.clone().ask_encoded(name, Ok(payload))
     }
 
-    fn ask_encoded(
-        self,
-        name: &'static str,
-        encoded: Result<Bytes, String>,
-        unsent: Unsent,
-    ) -> BoxFuture<'static, Outcome> {
+    fn ask_encoded(self, name: &'static str, encoded: Result<Bytes, String>) -> BoxFuture<'static, Outcome> {
         Box::pin(async move {
             let payload = encoded.and_then(wire::payload).map_err(AskError::InvalidRequest)?;
-            let Self { timeout, runs_to_completion, .. } = self;
-            let request = EncodedRequest { timeout, runs_to_completion, name: name.into(), payload };
+            let Self { timeout, if_gone, .. } = self;
+            let request = EncodedRequest { timeout, if_gone, name: name.into(), payload };
             let asking = async {
                 let to = self.resolve().await.map_err(|error| match error {
-                    AskError::ConnectionLost => unsent.error(&"no address of the host accepts a connection"),
+                    AskError::ConnectionLost => {
+                        AskError::NotSent("no address of the host accepts a connection".to_owned())
+                    }
                     error => error,
                 })?;
-                self.node.ask_encoded(&to, request, unsent).await
+                self.node.ask_encoded(&to, request).await
             };
             let outcome =
                 self.node.clock().timeout(self.timeout, asking).await.unwrap_or(Err(AskError::Timeout));

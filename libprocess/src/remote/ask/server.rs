@@ -10,19 +10,27 @@ use parking_lot::Mutex;
 use super::codec::{Codec, Request};
 use super::error::AskError;
 use super::raw::{Admission, RawRequest, Router};
-use super::wire::{self, EncodedRequest};
+use super::wire::{self, EncodedRequest, IfGone};
 use super::{Caller, Outcome};
 use crate::future::Upstream;
 use crate::pid::AnyProcess;
+use crate::remote::Owner;
+use crate::remote::duplex::Channel;
 use crate::remote::token::Token;
 use crate::runner::Body;
 use crate::{Future, FutureError, Node, Process, Promise};
 
 const IN_FLIGHT_MAX: usize = 1 << 16;
 
-/// The handles that cancel the requests in flight.
+/// The requests in flight.
 #[derive(Default)]
-pub(in crate::remote) struct IncomingAsks(Mutex<HashMap<(SocketAddr, Token), Upstream>>);
+pub(in crate::remote) struct IncomingAsks(Mutex<HashMap<(SocketAddr, Token), InFlight>>);
+
+struct InFlight {
+    cancel: Upstream,
+    /// The duplex connection whose loss cancels the request.
+    via: Option<Arc<Channel>>,
+}
 
 impl IncomingAsks {
     pub(super) fn is_empty(&self) -> bool {
@@ -34,7 +42,7 @@ impl IncomingAsks {
 pub(crate) struct IncomingRequest {
     pub(super) name: Bytes,
     pub(super) payload: Bytes,
-    runs_to_completion: bool,
+    if_gone: IfGone,
     pub(super) reply: Promise<Outcome>,
     /// Held until the handler has finished.
     pub(super) admission: Option<Box<dyn Admission>>,
@@ -48,7 +56,7 @@ impl IncomingRequest {
     /// Passes the request to the actor's handler, unless it has been canceled.
     pub(crate) fn dispatch<P: Process>(self, body: &mut Body<P>) {
         if self.reply.discard_requested() {
-            return self.reply.discard();
+            return self.reject(AskError::NotSent("it was canceled while it was queued".to_owned()));
         }
         if let Some(Err(error)) = self.admission.as_ref().map(|admission| admission.check()) {
             return self.reject(error);
@@ -68,17 +76,23 @@ impl IncomingRequest {
                 .and_then(wire::payload)
                 .map_err(AskError::InvalidReply)
         };
-        match <Q::Codec as Codec<Q>>::decode(&self.payload) {
-            Ok(request) => self.reply_with(handler(request).then(encode)),
-            Err(cause) => self.reject(AskError::InvalidRequest(cause)),
-        }
+        let request = match <Q::Codec as Codec<Q>>::decode(&self.payload) {
+            Ok(request) => request,
+            Err(cause) => return self.reject(AskError::InvalidRequest(cause)),
+        };
+        let is_interruptible = match self.if_gone {
+            IfGone::Skip => Q::CANCEL_ON_DROP,
+            IfGone::Interrupt => true,
+            IfGone::Run => false,
+        };
+        let reply = handler(request);
+        let reply = if is_interruptible { reply } else { reply.uninterrupted() };
+        self.reply_with(reply.then(encode));
     }
 
     fn reply_with(self, outcome: Future<Outcome>) {
-        let Self { reply, runs_to_completion, admission, .. } = self;
-        if !runs_to_completion {
-            reply.follow(&outcome);
-        }
+        let Self { reply, admission, .. } = self;
+        reply.follow(&outcome);
         outcome.on_any(move |outcome| {
             match outcome {
                 Err(FutureError::Abandoned) => drop(reply), // A graceful shutdown counts this.
@@ -118,9 +132,13 @@ impl Node {
             drop(in_flight);
             return reject(AskError::Overloaded);
         }
-        in_flight.insert(key, cancel.clone());
+        let needs_caller = request.if_gone != IfGone::Run;
+        let via = from.via.clone().filter(|_| needs_caller);
+        in_flight.insert(key, InFlight { cancel: cancel.clone(), via });
         drop(in_flight);
-        // A caller that has crashed sends no cancellation.
+        let watch = (needs_caller && is_from_other_node && from.via.is_none())
+            .then(|| self.cancel_on_disconnect(from.pid.address(), cancel.clone()));
+        // The connection of a caller that hangs or has lost power may never break.
         let deadline = self.clock().after(request.timeout, move || cancel.discard());
         let node = self.downgrade();
         outcome.on_any(move |outcome| {
@@ -130,23 +148,44 @@ impl Node {
             let outcome = match outcome {
                 Ok(outcome) => outcome,
                 Err(FutureError::Failed(failure)) => Err(AskError::Failed(failure.to_string())),
-                Err(_) if is_late => return, // The caller reports its own timeout.
                 Err(_) => Err(AskError::Abandoned),
             };
-            node.send_reply(&from, token, outcome);
+            // The caller reports its own timeout.
+            if !(is_late && matches!(outcome, Err(AskError::Abandoned | AskError::NotSent(_)))) {
+                node.send_reply(&from, token, outcome);
+            }
+            if let Some(number) = watch {
+                node.remote().unwatch(from.pid.address(), number);
+            }
         });
-        let EncodedRequest { name, payload, runs_to_completion, timeout: _ } = request;
-        let request = IncomingRequest { name, payload, runs_to_completion, reply, admission: None };
+        let EncodedRequest { name, payload, if_gone, timeout: _ } = request;
+        let request = IncomingRequest { name, payload, if_gone, reply, admission: None };
         match recipient {
             Recipient::Process(process) => process.request(request),
             Recipient::Router(router) => RawRequest(request).route(&router),
         }
     }
 
+    /// Watches the connection that will carry the reply. Returns the number of the hook.
+    fn cancel_on_disconnect(&self, caller: SocketAddr, cancel: Upstream) -> u64 {
+        let number = self.next_number();
+        self.remote().watch(caller, number, Owner::Remote, Box::new(move |_| cancel.discard()));
+        number
+    }
+
     pub(super) fn cancel_incoming_ask(&self, caller: SocketAddr, token: Token) {
-        let cancel = self.remote().incoming.0.lock().get(&(caller, token)).cloned();
+        let cancel = self.remote().incoming.0.lock().get(&(caller, token)).map(|ask| ask.cancel.clone());
         if let Some(cancel) = cancel {
             cancel.discard();
         }
+    }
+
+    /// Cancels the requests that have arrived on a connection that has broken.
+    pub(in crate::remote) fn cancel_incoming_asks_via(&self, broken: &Arc<Channel>) {
+        let is_affected = |ask: &&InFlight| ask.via.as_ref().is_some_and(|via| Arc::ptr_eq(via, broken));
+        let in_flight = self.remote().incoming.0.lock();
+        let cancels: Vec<_> = in_flight.values().filter(is_affected).map(|ask| ask.cancel.clone()).collect();
+        drop(in_flight);
+        cancels.iter().for_each(Upstream::discard);
     }
 }

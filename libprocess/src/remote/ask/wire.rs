@@ -6,8 +6,17 @@
 //! | `libprocess.ask.Reply` | status (1 byte), then the payload for status 0 and an error text otherwise |
 //! | `libprocess.ask.Cancel` | nothing |
 //!
-//! The highest bit of the timeout asks the receiver to let a started handler finish, unless all bits are set. No
-//! cancellation follows such a request. A receiver that does not know the bit sees a timeout that never expires.
+//! Two bits of a request say what happens when its caller [goes away](IfGone):
+//!
+//! | Highest bit of the token | Highest bit of the timeout | Meaning |
+//! |---|---|---|
+//! | 1 | 1 | `Skip` |
+//! | 1 | 0 | `Interrupt` |
+//! | 0 | 1 | `Run` |
+//! | 0 | 0 | `Skip`, from a caller of release 0.1 |
+//!
+//! A receiver of release 0.1 takes the first bit for a part of the token, and returns it in the reply. It lets a
+//! started handler finish if the second bit is set. A timeout with all bits set counts as one without that bit.
 
 use std::time::Duration;
 
@@ -26,6 +35,7 @@ const CANCEL: &str = "libprocess.ask.Cancel";
 const HEADER_BYTES_MAX: usize = 1024;
 const ERROR_BYTES_MAX: usize = 16 << 10;
 
+const IS_CANCELABLE: Token = 1 << 127;
 const RUNS_TO_COMPLETION: u64 = 1 << 63;
 /// The longest timeout, in milliseconds. With the flag, it still has one bit that is not set.
 const TIMEOUT_MAX: u64 = RUNS_TO_COMPLETION - 2;
@@ -40,10 +50,21 @@ pub(super) enum Message {
 #[derive(Debug, PartialEq)]
 pub(super) struct EncodedRequest {
     pub(super) timeout: Duration,
-    /// Whether a handler that has started finishes despite the timeout.
-    pub(super) runs_to_completion: bool,
+    pub(super) if_gone: IfGone,
     pub(super) name: Bytes,
     pub(super) payload: Bytes,
+}
+
+/// What happens to a request whose caller has dropped it, has timed out or is disconnected.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum IfGone {
+    /// It is skipped if it is still queued. A handler that has started finishes, unless its author allows
+    /// interruptions.
+    Skip,
+    /// A handler that has started is also interrupted.
+    Interrupt,
+    /// Only its timeout skips it, and nothing interrupts its handler.
+    Run,
 }
 
 #[inline]
@@ -60,11 +81,16 @@ pub(super) fn payload(encoded: Bytes) -> Result<Bytes, String> {
 /// Returns the name and body of a message.
 pub(super) fn encode(token: Token, message: &Message) -> (&'static str, Vec<u8>) {
     let mut body = Vec::with_capacity(128);
-    body.put_u128(token);
+    let is_cancelable = match message {
+        Message::Request(request) => request.if_gone != IfGone::Run,
+        Message::Reply(_) => false,
+        Message::Cancel => true,
+    };
+    body.put_u128(if is_cancelable { token | IS_CANCELABLE } else { token });
     match message {
-        Message::Request(EncodedRequest { timeout, runs_to_completion, name, payload }) => {
+        Message::Request(EncodedRequest { timeout, if_gone, name, payload }) => {
             let millis = timeout.as_nanos().div_ceil(1_000_000).try_into().unwrap_or(u64::MAX);
-            let flag = if *runs_to_completion { RUNS_TO_COMPLETION } else { 0 };
+            let flag = if *if_gone == IfGone::Interrupt { 0 } else { RUNS_TO_COMPLETION };
             body.put_u64(millis.min(TIMEOUT_MAX) | flag);
             body.put_u32(name.len() as u32);
             body.put_slice(name);
@@ -83,11 +109,7 @@ pub(super) fn encode(token: Token, message: &Message) -> (&'static str, Vec<u8>)
 
 fn encode_error(error: &AskError) -> (u8, &[u8]) {
     let (status, text) = match error {
-        AskError::Abandoned
-        | AskError::Timeout
-        | AskError::ConnectionLost
-        | AskError::Resolve(_)
-        | AskError::NotSent(_) => (1, ""),
+        AskError::Abandoned | AskError::Timeout | AskError::ConnectionLost | AskError::Resolve(_) => (1, ""),
         AskError::NoSuchProcess => (2, ""),
         AskError::Overloaded => (3, ""),
         AskError::ShuttingDown => (4, ""),
@@ -95,6 +117,7 @@ fn encode_error(error: &AskError) -> (u8, &[u8]) {
         AskError::InvalidRequest(cause) => (6, cause.as_str()),
         AskError::InvalidReply(cause) => (7, cause.as_str()),
         AskError::Failed(cause) => (8, cause.as_str()),
+        AskError::NotSent(cause) => (9, cause.as_str()),
     };
     (status, &text.as_bytes()[..text.floor_char_boundary(ERROR_BYTES_MAX)])
 }
@@ -109,6 +132,7 @@ fn decode_error(status: u8, text: &[u8]) -> AskError {
         5 => AskError::NoHandler(text),
         6 => AskError::InvalidRequest(text),
         7 => AskError::InvalidReply(text),
+        9 => AskError::NotSent(text),
         _ => AskError::Failed(text),
     }
 }
@@ -120,10 +144,15 @@ pub(super) fn decode(name: &str, mut body: Bytes) -> Option<(Token, Message)> {
             let field = body.try_get_u64().ok()?;
             let timeout = Duration::from_millis(field & !RUNS_TO_COMPLETION);
             let runs_to_completion = field & RUNS_TO_COMPLETION != 0 && field != u64::MAX;
+            let if_gone = match (token & IS_CANCELABLE != 0, runs_to_completion) {
+                (true, true) | (false, false) => IfGone::Skip,
+                (true, false) => IfGone::Interrupt,
+                (false, true) => IfGone::Run,
+            };
             let length =
                 usize::try_from(body.try_get_u32().ok()?).ok().filter(|length| *length <= body.len())?;
             let name = body.split_to(length);
-            Message::Request(EncodedRequest { timeout, runs_to_completion, name, payload: body })
+            Message::Request(EncodedRequest { timeout, if_gone, name, payload: body })
         }
         REPLY => Message::Reply(match body.try_get_u8().ok()? {
             0 => Ok(body),
@@ -131,7 +160,7 @@ pub(super) fn decode(name: &str, mut body: Bytes) -> Option<(Token, Message)> {
         }),
         _ => Message::Cancel,
     };
-    Some((token, message))
+    Some((token & !IS_CANCELABLE, message))
 }
 
 #[cfg(test)]
@@ -142,37 +171,57 @@ mod tests {
     fn request_has_the_documented_layout_and_truncation_is_rejected() {
         let request = Message::Request(EncodedRequest {
             timeout: Duration::from_millis(5),
-            runs_to_completion: false,
+            if_gone: IfGone::Skip,
             name: "ab".into(),
             payload: "c".into(),
         });
         let (name, body) = encode(7, &request);
-        assert_eq!(body, [&[0; 15][..], &[7], &[0; 7], &[5, 0, 0, 0, 2], b"abc"].concat());
+        assert_eq!(body, [&[0x80][..], &[0; 14], &[7, 0x80], &[0; 6], &[5, 0, 0, 0, 2], b"abc"].concat());
         for length in 0..body.len() - 1 {
             assert_eq!(decode(name, Bytes::copy_from_slice(&body[..length])), None, "{length}");
         }
         assert_eq!(decode(name, body.into()), Some((7, request)));
     }
 
-    #[test]
-    fn flag_survives_any_timeout_and_is_not_read_from_a_saturated_one() {
-        let flag_of = |body: Vec<u8>| match decode(REQUEST, body.into()) {
-            Some((_, Message::Request(request))) => request.runs_to_completion,
+    fn request(timeout: Duration, if_gone: IfGone) -> Vec<u8> {
+        let request = EncodedRequest { timeout, if_gone, name: "a".into(), payload: "".into() };
+        encode(7, &Message::Request(request)).1
+    }
+
+    fn rule_of(body: Vec<u8>) -> IfGone {
+        match decode(REQUEST, body.into()) {
+            Some((_, Message::Request(request))) => request.if_gone,
             other => panic!("{other:?}"),
-        };
+        }
+    }
+
+    #[test]
+    fn rule_survives_any_timeout() {
         for timeout in [Duration::ZERO, Duration::from_secs(5), Duration::MAX] {
-            for runs_to_completion in [false, true] {
-                let request =
-                    EncodedRequest { timeout, runs_to_completion, name: "a".into(), payload: "".into() };
-                assert_eq!(flag_of(encode(7, &Message::Request(request)).1), runs_to_completion);
+            for if_gone in [IfGone::Skip, IfGone::Interrupt, IfGone::Run] {
+                assert_eq!(rule_of(request(timeout, if_gone)), if_gone);
             }
         }
-        assert!(!flag_of([&[0; 16][..], &[0xff; 8], &[0; 4]].concat()));
+    }
+
+    #[test]
+    fn caller_of_release_0_1_never_interrupts_a_handler() {
+        let old = |timeout: u64| rule_of([&[0; 16][..], &timeout.to_be_bytes(), &[0; 4]].concat());
+        assert_eq!([5, u64::MAX].map(old), [IfGone::Skip; 2]);
+        assert_eq!(old(5 | 1 << 63), IfGone::Run);
+    }
+
+    #[test]
+    fn receiver_of_release_0_1_matches_the_cancellation_and_is_understood() {
+        let sent = request(Duration::ZERO, IfGone::Skip);
+        assert_eq!(encode(7, &Message::Cancel).1, sent[..16]);
+        let reply = [&sent[..16], &[0]].concat();
+        assert_eq!(decode(REPLY, reply.into()), Some((7, Message::Reply(Ok(Bytes::new())))));
     }
 
     #[test]
     fn every_status_round_trips() {
-        for status in 1..=8 {
+        for status in 1..=9 {
             assert_eq!(encode_error(&decode_error(status, b"cause")).0, status);
         }
     }

@@ -5,14 +5,14 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use tokio::io::AsyncReadExt;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 use tracing::debug;
 
 use super::channel::Settings;
@@ -215,7 +215,8 @@ impl Connection {
         }
     }
 
-    /// Sends heartbeats, and completes when nothing has arrived for too long.
+    /// Sends heartbeats, and completes when nothing has arrived for too long. The silence is measured in real
+    /// time, because the other node does not follow tokio's paused time.
     async fn silence(&self) {
         self.channel.answered().await;
         let Some(other_timeout) = self.other_timeout.get() else { return pending().await };
@@ -314,5 +315,11 @@ impl Drop for Connection {
         }
         // Requests that are still being handled refer to the channel.
         self.raw.close();
+        // After an orderly close, the callers wait for their replies on another connection.
+        if (self.channel.is_broken() || !*self.is_acknowledged.get_mut())
+            && let Some(node) = self.node.upgrade()
+        {
+            node.cancel_incoming_asks_via(&self.channel);
+        }
     }
 }

@@ -184,7 +184,7 @@ async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
     mesos_daemon::logging::init(&logging, "mesos-log")?;
     settle_stage(&group.path)?;
     let address = SocketAddr::new(group.ip, group.port);
-    let node = Node::builder().bind(address).open_to_anyone().start().await;
+    let node = Node::builder().simplex().bind(address).open_to_anyone().start().await;
     let node = node.with_context(|| format!("cannot listen on {address}"))?;
     let network = Network::default();
     network.set(group.replicas.iter().cloned());

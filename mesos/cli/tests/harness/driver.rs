@@ -25,7 +25,7 @@ pub(crate) fn register_driver(
     config.credential =
         secret.map(|secret| Credential { principal: principal.into(), secret: secret.into() });
     let runtime = Runtime::new().expect("a runtime");
-    let node = runtime.block_on(node.start()).expect("a node");
+    let node = runtime.block_on(node.simplex().start()).expect("a node");
     let (driver, mut events) = SchedulerDriver::new(&node, config);
     driver.start().expect("a valid address");
     let first = runtime.spawn_blocking(move || events.next());

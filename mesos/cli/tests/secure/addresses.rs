@@ -22,7 +22,7 @@ fn agent_driver_and_job_server_use_any_address_of_a_master_but_of_no_other_membe
 
     let bundle = secure.scratch.path().join("security/frameworks/jobs");
     let (tls, peers) = mesos_daemon::security::transport(Some(&bundle), Role::Framework).unwrap();
-    let node = Node::builder().bind("127.0.0.5:0".parse().unwrap()).tls(tls.unwrap());
+    let node = Node::builder().simplex().bind("127.0.0.5:0".parse().unwrap()).tls(tls.unwrap());
     register_driver(node.access_policy(Arc::new(peers)), &alias, "jobs", None);
 
     let mut server = secure.node("job serve", "0.0.0.0", &["--master", &alias]);

@@ -55,14 +55,15 @@ fn peer_can_be_upgraded_and_rolled_back() {
     let send =
         |header: (&str, &str)| send(cluster.master(), "/master/Probe", &format!("peer@{address}"), header);
     for _ in 0..2 {
-        let old = RUNTIME.block_on(Node::builder().bind(address).start()).unwrap();
+        let old = RUNTIME.block_on(Node::builder().simplex().bind(address).start()).unwrap();
         assert_eq!([send(("Accept", "*/*")), send(("Origin", "http://site.example"))], [202, 403]);
         RUNTIME.block_on(old.shutdown());
 
         let policy = Arc::new(PeerPolicy::new(None).unwrap());
         let [own, other] =
             [cluster.master(), cluster.agent(0)].map(|to| policy.token(to.parse().unwrap()).unwrap());
-        let new = RUNTIME.block_on(Node::builder().bind(address).access_policy(policy).start()).unwrap();
+        let new =
+            RUNTIME.block_on(Node::builder().simplex().bind(address).access_policy(policy).start()).unwrap();
         let headers = [("Libprocess-Token", &*own), ("Libprocess-Token", &other), ("Accept", "*/*")];
         assert_eq!(headers.map(send), [202, 403, 403]);
         RUNTIME.block_on(new.shutdown());

@@ -236,7 +236,8 @@ fn agent_cannot_use_a_hostname_that_its_certificate_lacks() {
     let message = mesos_api::internal::RegisterSlaveMessage { slave: info, ..Default::default() };
     let bundle = secure.scratch.path().join(COPIES[1]);
     let (tls, policy) = mesos_daemon::security::transport(Some(&bundle), mesos_auth::Role::Agent).unwrap();
-    let node = libprocess::Node::builder().tls(tls.unwrap()).access_policy(std::sync::Arc::new(policy));
+    let node =
+        libprocess::Node::builder().simplex().tls(tls.unwrap()).access_policy(std::sync::Arc::new(policy));
     let node = super::fixture::RUNTIME.block_on(node.start()).unwrap();
     let (from, to) =
         (libprocess::Upid::new("slave(1)", node.address()), format!("master@{master}").parse().unwrap());

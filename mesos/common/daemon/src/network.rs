@@ -81,7 +81,9 @@ impl NetworkFlags {
         limits.require_peer_address_ip_match = ip_match(std::env::var(IP_MATCH).ok())?;
         limits.idle_timeout = self.http_idle_timeout;
         let disabled = disabled_endpoints(self.firewall_rules.as_ref()).map_err(NetworkError::Firewall)?;
+        // A broken link ends tasks, so missed heartbeats must not break one.
         let mut node = Node::builder()
+            .simplex()
             .runtime_shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT)
             .bind(SocketAddr::new(ip, port))
             .open_to_anyone()

@@ -7,7 +7,7 @@ use mesos_api::internal::log as proto;
 use crate::{Log, Network, Options, Writer, offline};
 
 async fn node() -> Node {
-    Node::builder().start().await.unwrap()
+    Node::builder().simplex().start().await.unwrap()
 }
 
 /// Starts a group of replicas, each on its own node and in its own subdirectory of `root`.
@@ -205,7 +205,7 @@ async fn two_of_three_replicas_continue_and_third_recovers_from_disk_loss() {
     for _ in 0..50 {
         writer.append("more").await.unwrap().unwrap();
     }
-    let node = Node::builder().bind(address).start().await.unwrap();
+    let node = Node::builder().simplex().bind(address).start().await.unwrap();
     let network = Network::default();
     network.set(group.iter().map(|(_, log)| log.upid().clone()));
     let options = Options { quorum: 2, ..Options::default() };
@@ -286,7 +286,7 @@ impl Process for NonMember {
 #[tokio::test]
 async fn non_member_cannot_modify_the_log() {
     let directory = tempfile::tempdir().unwrap();
-    let own = Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
+    let own = Node::builder().simplex().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
     let log = Log::start(&own, directory.path(), Network::default(), Options::default());
     log.recovered().await.unwrap();
     let other = node().await;

@@ -3,6 +3,9 @@
 //! A driver is a handle for calls, which never wait for the network, and a blocking iterator of [`Events`].
 //! New frameworks should prefer `mesos-scheduler` and `mesos-executor`, which need no listening port.
 //!
+//! Build the node with [`simplex`](libprocess::NodeBuilder::simplex). Otherwise it exchanges heartbeats with a
+//! daemon of the secure profile, and gives up its link after 20 seconds of silence.
+//!
 //! ```no_run
 //! use mesos_driver::{SchedulerConfig, SchedulerDriver, SchedulerEvent};
 //!
