@@ -86,7 +86,7 @@ async fn fail_over(mut master: Master, shape: Shape, bundles: &[PathBuf]) -> (Du
     let pid = format!("master@{}", master.line()).parse().expect("invalid master address");
     let mut all = Vec::new();
     for agent in 0..shape.agents {
-        let mut node = Node::builder().bind(SocketAddr::new(address(agent).into(), 0));
+        let mut node = Node::builder().simplex().bind(SocketAddr::new(address(agent).into(), 0));
         if let Some(bundle) = bundles.get(agent) {
             let (tls, policy) = transport(Some(bundle), Role::Agent).expect("an invalid bundle");
             node = node.tls(tls.expect("a bundle enables TLS")).access_policy(Arc::new(policy)).duplex();

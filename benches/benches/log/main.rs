@@ -115,7 +115,7 @@ async fn group(directory: &Path, size: usize) -> Result<Group, Error> {
     let networks: Vec<Network> = (0..size).map(|_| Network::default()).collect();
     let mut replicas = Vec::new();
     for (number, network) in networks.iter().enumerate() {
-        let node = Node::builder().start().await?;
+        let node = Node::builder().simplex().start().await?;
         let options = Options { quorum: size / 2 + 1, ..Options::default() };
         let log = Log::start(&node, directory.join(number.to_string()), network.clone(), options);
         replicas.push((node, log));
@@ -130,7 +130,7 @@ async fn group(directory: &Path, size: usize) -> Result<Group, Error> {
 
 /// Measures the registrar, which batches operations that arrive during a write into the next write.
 async fn registrar(directory: &Path, agents: usize) -> Result<(), Error> {
-    let node = Node::builder().start().await?;
+    let node = Node::builder().simplex().start().await?;
     let log = Log::start(&node, directory, Network::default(), Options::default());
     let storage = StateStorage::new(State::new(LogStorage::new(&node, &log)));
     let registrar = Registrar::start(&node, storage, mesos_registrar::Options::default());

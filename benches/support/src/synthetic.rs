@@ -49,7 +49,7 @@ pub struct Agents {
 impl Agents {
     /// Starts the node, without agents.
     pub async fn start(master: &str) -> Self {
-        let node = Node::builder().start().await.expect("failed to start a node on loopback");
+        let node = Node::builder().simplex().start().await.expect("failed to start a node on loopback");
         let master = format!("master@{master}").parse().expect("invalid master address");
         Self { node, master, count: 0, registered: Arc::new(Semaphore::new(0)), shared: Arc::default() }
     }
