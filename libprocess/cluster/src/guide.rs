@@ -11,9 +11,9 @@
 //!
 //! A service has four steps:
 //!
-//! 1. Start a node. Across machines, it must
-//!    [bind](libprocess::NodeBuilder::bind) to an address that the other members can reach. Anyone who can connect to it
-//!    can send requests, unless its TLS settings require a certificate.
+//! 1. Start a node. Across machines, it must [bind](libprocess::NodeBuilder::bind) to an address that the other
+//!    members can reach, and say [who can connect](libprocess::guide::http#who-can-connect): with TLS, an access
+//!    policy or [`open_to_anyone`](libprocess::NodeBuilder::open_to_anyone).
 //! 2. Build a [`Cluster`](crate::Cluster) on a [store](crate::store), and register each kind of actor with
 //!    [`keyed`](crate::Cluster::keyed) or [`singleton`](crate::Cluster::singleton). The actors are ordinary ones, with
 //!    handlers for [requests](libprocess::remote::Request).

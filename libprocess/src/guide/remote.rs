@@ -69,6 +69,7 @@
 //! some messages may be lost, but later messages never overtake the ones that are delivered. A
 //! [monitor](crate::Context::monitor) reports a broken connection and the exit of the remote actor. Enable [`tls`](crate::tls) to encrypt all traffic.
 //!
+//! A node that binds an address other than loopback must say [who can connect](super::http#who-can-connect).
 //! A message names its own sender. To verify senders, or to filter requests for a whole node, install an
 //! [`AccessPolicy`](crate::http::AccessPolicy).
 //!
