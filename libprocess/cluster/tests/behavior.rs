@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures::{FutureExt, StreamExt};
 use libprocess::prelude::*;
 use libprocess::remote::{AskError, Json, Request};
-use libprocess_cluster::store::{SimulatedStore, StoreError};
+use libprocess_cluster::store::{Lease, LeaseStore, MemoryStore, SimulatedStore, StoreError, StoreFuture};
 use libprocess_cluster::{Activation, Change, Cluster, ClusterBuilder, Error, FencingToken};
 use libprocess_test::{NodeId, Simulation, check};
 use parking_lot::Mutex;
@@ -692,11 +692,54 @@ fn ask_to_a_paused_owner_ends_soon_after_its_lease() {
 }
 
 #[test]
-fn deadline_and_cancellation_reach_the_owner() {
+fn started_handler_finishes_and_a_queued_ask_is_skipped_when_the_caller_goes() {
+    for crashes in [false, true] {
+        let mut sim = Simulation::new(0);
+        let mut fixture = Fixture::new(&mut sim);
+        let [(_, member)] = fixture.members();
+        let (client_id, client) = fixture.client();
+        let list = client.keys("lists").get("key");
+        let mut started = Box::pin(list.ask(&Do::SlowRelay(3000, "other".into())));
+        let mut queued = Box::pin(list.ask(&Do::Append(1)));
+        assert!(fixture.sim.wait(TTL / 8, &mut started).is_none());
+        assert!(fixture.sim.wait(TTL / 8, &mut queued).is_none());
+        assert!(list.tell(&Do::Append(2)));
+        fixture.sim.run_for(TTL / 8);
+        if crashes {
+            fixture.crash(client_id);
+        }
+        drop((started, queued));
+        fixture.sim.run_for(TTL);
+        assert_eq!(fixture.wait(member.keys("lists").get("key").ask(&Do::Append(3))), Ok(vec![0, 2, 3]));
+    }
+}
+
+/// A task in the actors' run queue has no id.
+#[tokio::test]
+async fn lease_is_kept_by_a_tokio_task() {
+    struct Watched(MemoryStore, Arc<Mutex<Option<tokio::task::Id>>>);
+
+    impl LeaseStore for Watched {
+        fn grant<'a>(&'a self, node: &'a Node, ttl: Duration) -> StoreFuture<'a, Arc<dyn Lease>> {
+            *self.1.lock() = tokio::task::try_id();
+            self.0.grant(node, ttl)
+        }
+    }
+
+    let node = Node::builder().local_only().start().await.unwrap();
+    let task = Arc::default();
+    let cluster =
+        Cluster::builder().store(Watched(MemoryStore::new(), Arc::clone(&task))).spawn(&node).unwrap();
+    cluster.join().await.unwrap();
+    assert!(task.lock().is_some());
+}
+
+#[test]
+fn cancel_on_drop_takes_the_deadline_and_the_cancellation_to_the_handler() {
     let mut sim = Simulation::new(0);
     let mut fixture = Fixture::new(&mut sim);
     let [(owner, _), (_, cluster)] = fixture.members();
-    let list = cluster.keys("lists").get(fixture.key_on(&cluster, owner));
+    let list = cluster.keys("lists").get(fixture.key_on(&cluster, owner)).cancel_on_drop();
     assert_eq!(fixture.wait(list.ask_timeout(TTL, &Do::Hang)), Err(AskError::Timeout));
     let mut asking = Box::pin(list.ask(&Do::Hang));
     fixture.sim.wait(TTL, &mut asking);
