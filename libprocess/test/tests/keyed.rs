@@ -20,6 +20,9 @@ const MESSAGES: u64 = 120;
 struct History {
     is_loaded: bool,
     instances: u64,
+    is_unsaved: bool,
+    /// The instances that have started, and have exited without completing their stop.
+    losses: u64,
     handled: Vec<u64>,
 }
 
@@ -42,16 +45,26 @@ impl Process for Entity {
 
     async fn on_start(&mut self, cx: &mut Context<Self>) -> Result<(), Failure> {
         cx.node().clock().sleep(ms(1)).await?;
-        let instances = self.store.lock()[&self.key].instances;
-        if instances.is_multiple_of(4) { Err("cannot load".into()) } else { Ok(()) }
+        let mut store = self.store.lock();
+        let history = store.entry(self.key).or_default();
+        if history.instances.is_multiple_of(4) {
+            return Err("cannot load".into());
+        }
+        history.is_unsaved = true;
+        Ok(())
     }
 
     async fn on_stop(&mut self, cx: &mut Context<Self>) -> Result<(), Failure> {
-        Ok(cx.node().clock().sleep(ms(2)).await?)
+        cx.node().clock().sleep(ms(2)).await?;
+        self.store.lock().entry(self.key).or_default().is_unsaved = false;
+        Ok(())
     }
 
     fn finalize(&mut self, _: &mut Context<Self>) {
-        self.store.lock().entry(self.key).or_default().is_loaded = false;
+        let mut store = self.store.lock();
+        let history = store.entry(self.key).or_default();
+        history.is_loaded = false;
+        history.losses += u64::from(std::mem::take(&mut history.is_unsaved));
     }
 }
 
@@ -84,8 +97,17 @@ fn send(sim: &mut Simulation, node: &Node, to: impl Address<Entity> + Send + 'st
     assert_eq!(sim.wait(secs(1), sent), Some(Ok(Ok(()))));
 }
 
-fn shut_down(sim: &mut Simulation, node: &Node) {
-    assert_eq!(sim.wait(secs(60), node.run(node.shutdown_gracefully(secs(30)))), Some(Ok(true)));
+/// Checks that the shutdown reports success exactly if no actor fails meanwhile.
+fn shut_down(sim: &mut Simulation, node: &Node, store: &Store) {
+    let store = Arc::clone(store);
+    let losses = move || store.lock().values().map(|history| history.losses).sum::<u64>();
+    let shutdown = node.shutdown_gracefully(secs(30));
+    let outcome = node.run(async move {
+        let before = losses();
+        (shutdown.await, losses() == before)
+    });
+    let (is_clean, is_all_saved) = sim.wait(secs(60), outcome).unwrap().unwrap();
+    assert_eq!(is_clean, is_all_saved);
 }
 
 fn start_node(sim: &mut Simulation) -> Node {
@@ -108,7 +130,7 @@ fn each_key_handles_its_messages_once_and_in_order(sim: &mut Simulation) {
     if sim.chance(0.5) {
         assert!(sim.run_until(secs(5), || keyed.active() == 0), "idle actors stop");
     }
-    shut_down(sim, &node);
+    shut_down(sim, &node, &store);
     for (key, history) in store.lock().iter() {
         assert_eq!(history.handled, sent[key], "key {key}");
         assert!(history.instances > 1 && !history.is_loaded, "key {key}");
@@ -123,7 +145,7 @@ fn pool_handles_each_message_once(sim: &mut Simulation) {
     for number in 0..MESSAGES {
         send(sim, &node, pool.clone(), number);
     }
-    shut_down(sim, &node);
+    shut_down(sim, &node, &store);
     let mut handled: Vec<_> = store.lock().values().flat_map(|history| history.handled.clone()).collect();
     handled.sort_unstable();
     assert_eq!(handled, Vec::from_iter(0..MESSAGES));
