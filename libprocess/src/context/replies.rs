@@ -13,7 +13,7 @@ impl<P: Process> Context<P> {
             return reply.associate(future);
         }
         let in_flight = (!P::REPLIES_WHEN_STOPPING).then(|| self.node().reply_in_flight());
-        let pending = Arc::clone(self.extra().pending_replies.get_or_insert_default());
+        let pending = self.pending_reply();
         reply.follow(&future);
         future.on_any(move |outcome| {
             drop(pending);
@@ -24,6 +24,11 @@ impl<P: Process> Context<P> {
             }
             drop(in_flight);
         });
+    }
+
+    /// Returns a guard. While it exists, a keyed actor is not idle and is not evicted.
+    pub(crate) fn pending_reply(&mut self) -> Arc<()> {
+        Arc::clone(self.extra().pending_replies.get_or_insert_default())
     }
 
     pub(crate) fn has_pending_replies(&self) -> bool {

@@ -34,14 +34,18 @@ pub(super) fn request<P: Process>(
 ) -> Reply {
     let handler = if trace::enabled() { spans::handler(handler, &request) } else { handler };
     let (reply, answer) = Promise::reply();
-    let handle = move |body: &mut Body<P>| reply.set(handler(&mut body.process, &mut body.cx, request));
+    let handle = move |body: &mut Body<P>| {
+        let answer = handler(&mut body.process, &mut body.cx, request);
+        let pending = matches!(answer, Reply::Later(_)).then(|| body.cx.pending_reply());
+        reply.set((answer, pending));
+    };
     if !pid::request(cell, handle) {
         return Response::not_found().into();
     }
     Reply::later(async move {
         match answer.await {
-            Ok(Reply::Now(response)) => response,
-            Ok(Reply::Later(response)) => response.await,
+            Ok((Reply::Now(response), _)) => response,
+            Ok((Reply::Later(response), _pending)) => response.await,
             Err(_) => Response::internal_server_error("the process terminated before it responded"),
         }
     })

@@ -46,6 +46,8 @@ pub(crate) struct IncomingRequest {
     pub(super) reply: Promise<Outcome>,
     /// Held until the handler has finished.
     pub(super) admission: Option<Box<dyn Admission>>,
+    /// Likewise, so that the actor is not idle.
+    pending: Option<Arc<()>>,
 }
 
 impl IncomingRequest {
@@ -54,13 +56,14 @@ impl IncomingRequest {
     }
 
     /// Passes the request to the actor's handler, unless it has been canceled.
-    pub(crate) fn dispatch<P: Process>(self, body: &mut Body<P>) {
+    pub(crate) fn dispatch<P: Process>(mut self, body: &mut Body<P>) {
         if self.reply.discard_requested() {
             return self.reject(AskError::NotSent("it was canceled while it was queued".to_owned()));
         }
         if let Some(Err(error)) = self.admission.as_ref().map(|admission| admission.check()) {
             return self.reject(error);
         }
+        self.pending = Some(body.cx.pending_reply());
         let name = String::from_utf8_lossy(&self.name);
         match body.cx.request_handler(&name) {
             Some(handler) => handler(&mut body.process, &mut body.cx, self),
@@ -91,14 +94,14 @@ impl IncomingRequest {
     }
 
     fn reply_with(self, outcome: Future<Outcome>) {
-        let Self { reply, admission, .. } = self;
+        let Self { reply, admission, pending, .. } = self;
         reply.follow(&outcome);
         outcome.on_any(move |outcome| {
             match outcome {
                 Err(FutureError::Abandoned) => drop(reply), // A graceful shutdown counts this.
                 outcome => reply.complete(outcome),
             }
-            drop(admission);
+            drop((pending, admission));
         });
     }
 }
@@ -159,7 +162,7 @@ impl Node {
             }
         });
         let EncodedRequest { name, payload, if_gone, timeout: _ } = request;
-        let request = IncomingRequest { name, payload, if_gone, reply, admission: None };
+        let request = IncomingRequest { name, payload, if_gone, reply, admission: None, pending: None };
         match recipient {
             Recipient::Process(process) => process.request(request),
             Recipient::Router(router) => RawRequest(request).route(&router),
