@@ -127,19 +127,6 @@ impl ClusterPid {
         reply.map(|reply| <Q::Codec as Codec<Q::Reply>>::decode(&reply?).map_err(AskError::InvalidReply))
     }
 
-    /// Like [`ClusterPid::ask`], with this timeout in place of the handle's.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases.
-    pub fn ask_timeout<Q: Request>(
-        &self,
-        timeout: Duration,
-        request: &Q,
-    ) -> impl Future<Output = Result<Q::Reply, AskError>> + Send + use<Q> {
-        self.with_timeout(timeout).ask(request)
-    }
-
     /// Like [`ClusterPid::try_tell`], but only returns whether the request is queued, and logs why it is not.
     pub fn tell<Q: Request>(&self, request: &Q) -> bool {
         self.try_tell(request).inspect_err(|error| self.log_failure(Q::NAME, error)).is_ok()

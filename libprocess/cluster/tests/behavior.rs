@@ -350,7 +350,7 @@ fn tell_outlasts_a_slow_handler_and_its_loss_fails_the_leave() {
     let (id, client) = fixture.client();
     let list = client.keys("lists").get("key");
     assert!(list.tell(&Do::Sleep(LIMIT / 2)) && list.tell(&Do::Append(1)));
-    assert_eq!(fixture.wait(list.ask_timeout(LIMIT, &Do::Append(2))), Ok(vec![1, 2]));
+    assert_eq!(fixture.wait(list.with_timeout(LIMIT).ask(&Do::Append(2))), Ok(vec![1, 2]));
     fixture.sim.partition(id, owner);
     assert!(list.tell(&Do::Append(3)));
     assert!(
@@ -421,7 +421,10 @@ fn graceful_shutdown_of_a_node_hands_its_state_over() {
         fixture.wait(list.ask(&Do::Append(1))).unwrap();
         let node = fixture.sim.get(leaving).unwrap().clone();
         let stopped = node.run(node.shutdown_gracefully(LIMIT));
-        assert_eq!(fixture.wait(list.ask_timeout(TTL / 2, &Do::Append(2))).map(|items| items.len()), Ok(2));
+        assert_eq!(
+            fixture.wait(list.with_timeout(TTL / 2).ask(&Do::Append(2))).map(|items| items.len()),
+            Ok(2)
+        );
         assert_ne!(fixture.wait(stopped), Ok(false));
     });
 }
@@ -540,7 +543,7 @@ fn graceful_shutdowns_under_load_fail_no_request_although_calls_cross_them() {
                 (staying.keys("lists").get(&entry), Do::Detour(middle.clone(), last.clone()));
             fixture.sim.get(id).unwrap().run(async move {
                 for _ in 0..60 {
-                    list.ask_timeout(TTL, &request).await.unwrap();
+                    list.with_timeout(TTL).ask(&request).await.unwrap();
                 }
             })
         };
@@ -649,9 +652,9 @@ fn after_a_crash_the_caller_learns_what_may_have_run_and_the_rest_waits_for_a_ne
         assert!(fixture.sim.wait(TTL, &mut running).is_none());
         fixture.crash(crashing);
         assert_eq!(fixture.wait(running), Err(AskError::ConnectionLost));
-        let early = fixture.wait(list.ask_timeout(TTL / 4, &Do::Append(1))).unwrap_err();
+        let early = fixture.wait(list.with_timeout(TTL / 4).ask(&Do::Append(1))).unwrap_err();
         assert!(!early.handler_may_have_run() || early == AskError::Timeout, "{early}");
-        assert_eq!(fixture.wait(list.ask_timeout(TTL, &Do::Append(2))), Ok(vec![2]));
+        assert_eq!(fixture.wait(list.with_timeout(TTL).ask(&Do::Append(2))), Ok(vec![2]));
     });
 }
 
@@ -661,7 +664,8 @@ fn node_that_cannot_renew_stops_serving_before_another_starts() {
         let mut fixture = Fixture::new(sim);
         let [(cut_off, own), (_, other)] = fixture.members();
         let key = fixture.key_on(&other, cut_off);
-        let ask = |cluster: &Cluster| cluster.keys("lists").get(&key).ask_timeout(2 * TTL, &Do::Append(0));
+        let ask =
+            |cluster: &Cluster| cluster.keys("lists").get(&key).with_timeout(2 * TTL).ask(&Do::Append(0));
         fixture.wait(ask(&own)).unwrap();
         fixture.sim.partition(cut_off, fixture.store_node);
         fixture.sim.run_for(TTL * 3 / 4);
@@ -740,7 +744,7 @@ fn cancel_on_drop_takes_the_deadline_and_the_cancellation_to_the_handler() {
     let mut fixture = Fixture::new(&mut sim);
     let [(owner, _), (_, cluster)] = fixture.members();
     let list = cluster.keys("lists").get(fixture.key_on(&cluster, owner)).cancel_on_drop();
-    assert_eq!(fixture.wait(list.ask_timeout(TTL, &Do::Hang)), Err(AskError::Timeout));
+    assert_eq!(fixture.wait(list.with_timeout(TTL).ask(&Do::Hang)), Err(AskError::Timeout));
     let mut asking = Box::pin(list.ask(&Do::Hang));
     fixture.sim.wait(TTL, &mut asking);
     assert_eq!(fixture.records.lock().hanging, 1);

@@ -127,7 +127,7 @@ impl Process for Account {
 
 async fn deposit(world: &SharedWorld, accounts: &Keys, account: u64, timeout: Duration) -> bool {
     let id = world.lock().number();
-    let outcome = accounts.get(account.to_string()).ask_timeout(timeout, &Deposit(id)).await;
+    let outcome = accounts.get(account.to_string()).with_timeout(timeout).ask(&Deposit(id)).await;
     match &outcome {
         Ok(true) => world.lock().acknowledged.insert(id),
         Err(error) if !error.handler_may_have_run() => world.lock().not_run.insert(id),

@@ -125,19 +125,6 @@ impl RemotePid {
         reply.map(|reply| <Q::Codec as Codec<Q::Reply>>::decode(&reply?).map_err(AskError::InvalidReply))
     }
 
-    /// Like [`RemotePid::ask`], with this timeout in place of the handle's.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases.
-    pub fn ask_timeout<Q: Request>(
-        &self,
-        timeout: Duration,
-        request: &Q,
-    ) -> impl Future<Output = Result<Q::Reply, AskError>> + Send + use<Q> {
-        self.with_timeout(timeout).ask(request)
-    }
-
     /// Like [`RemotePid::ask`], for a request that is already encoded. Returns the encoded reply.
     ///
     /// # Errors
