@@ -19,6 +19,7 @@ use tokio::sync::Notify;
 use crate::{Future, Promise};
 use timers::{Callback, TimerKey, Timers};
 use tokio_driver::TokioTime;
+pub(crate) use tokio_driver::is_time_paused;
 
 /// A source of time, timers and timeouts, either real or virtual.
 ///
@@ -59,10 +60,7 @@ pub struct Clock {
 struct Shared {
     began: Instant,
     began_at: Time,
-    /// Whether pending work is counted so that `settle` can wait for it. Only test clocks pay this cost.
-    tracks: bool,
-    /// The source of time, if it is not the system.
-    tokio: Option<TokioTime>,
+    source: Source,
     state: Mutex<State>,
     changed: Condvar,
     busy: AtomicUsize,
@@ -103,20 +101,30 @@ impl Drop for DriverGuard {
 }
 
 impl Shared {
+    /// Only a clock that can stand still pays for counting the pending work.
+    fn counts_work(&self) -> bool {
+        !matches!(self.source, Source::System)
+    }
+
+    fn tokio(&self) -> Option<&TokioTime> {
+        if let Source::Tokio(tokio) = &self.source { Some(tokio) } else { None }
+    }
+
     fn begin(&self, units: usize) {
-        if self.tracks {
-            self.busy.fetch_add(units, Ordering::AcqRel);
+        if self.counts_work() {
+            self.busy.fetch_add(units, Ordering::SeqCst);
+            self.tokio().inspect(|tokio| tokio.note_busy());
         }
     }
 
     fn end(&self, units: usize) {
-        if self.tracks && units > 0 && self.busy.fetch_sub(units, Ordering::AcqRel) == units {
-            self.idle.notify_waiters();
+        if self.counts_work() && units > 0 && self.busy.fetch_sub(units, Ordering::SeqCst) == units {
+            self.tokio().map_or_else(|| self.idle.notify_waiters(), TokioTime::note_idle);
         }
     }
 
     fn now(&self, reading: ClockState) -> Time {
-        match (reading, &self.tokio) {
+        match (reading, self.tokio()) {
             (ClockState::Paused(at), _) => at,
             (ClockState::Running(since, from), None) => from + since.elapsed(),
             (ClockState::Running(_, from), Some(tokio)) => from + tokio.elapsed(),
@@ -124,7 +132,7 @@ impl Shared {
     }
 
     fn wake_tokio_driver(&self) {
-        if let Some(tokio) = &self.tokio {
+        if let Some(tokio) = self.tokio() {
             tokio.changed.notify_one();
         }
     }
@@ -140,7 +148,7 @@ impl Clock {
     /// Creates a clock that follows the time of a tokio runtime.
     pub(crate) fn of_tokio(runtime: tokio::runtime::Handle) -> Self {
         let clock = Self::new(system_time(), Source::Tokio(TokioTime::new(runtime)));
-        if let Some(tokio) = &clock.shared.tokio {
+        if let Some(tokio) = clock.shared.tokio() {
             tokio.start_driver(Arc::clone(&clock.shared));
         }
         clock
@@ -153,19 +161,17 @@ impl Clock {
 
     fn new(began_at: Time, source: Source) -> Self {
         let began = Instant::now();
-        let tracks = matches!(source, Source::Test);
         let running = ClockState::Running(began, began_at);
-        let (reading, timers, tokio) = match source {
-            Source::System => (running, Timers::wheel(began_at), None),
-            Source::Test => (ClockState::Paused(began_at), Timers::exact(), None),
-            Source::Tokio(tokio) => (running, Timers::exact(), Some(tokio)),
+        let (reading, timers) = match source {
+            Source::System => (running, Timers::wheel(began_at)),
+            Source::Test => (ClockState::Paused(began_at), Timers::exact()),
+            Source::Tokio(_) => (running, Timers::exact()),
         };
-        let state = State { reading, timers, driven: tokio.is_some(), wakes_at: None, closed: false };
+        let state = State { reading, timers, driven: false, wakes_at: None, closed: false };
         let shared = Arc::new(Shared {
             began,
             began_at,
-            tracks,
-            tokio,
+            source,
             state: Mutex::new(state),
             changed: Condvar::new(),
             busy: AtomicUsize::new(0),
@@ -176,11 +182,11 @@ impl Clock {
 
     /// Returns the current time.
     pub fn now(&self) -> Time {
-        if !self.shared.tracks && self.shared.tokio.is_none() {
-            return self.shared.began_at + self.shared.began.elapsed();
+        match &self.shared.source {
+            Source::System => self.shared.began_at + self.shared.began.elapsed(),
+            Source::Tokio(tokio) => self.shared.began_at + tokio.elapsed(),
+            Source::Test => self.shared.now(self.shared.state.lock().reading),
         }
-        let state = self.shared.state.lock();
-        self.shared.now(state.reading)
     }
 
     /// Pauses the clock at the current time.
@@ -391,8 +397,12 @@ impl Clock {
         .await
     }
 
-    pub(crate) fn tracks(&self) -> bool {
-        self.shared.tracks
+    pub(crate) fn counts_work(&self) -> bool {
+        self.shared.counts_work()
+    }
+
+    pub(crate) fn is_test_clock(&self) -> bool {
+        matches!(self.shared.source, Source::Test)
     }
 
     /// Registers one unit of work for [`Clock::settle`] to wait for.
@@ -406,7 +416,7 @@ impl Clock {
     }
 
     fn assert_test_clock(&self, action: &str) {
-        assert!(self.shared.tracks, "only a test clock can be {action}, but this is a system clock");
+        assert!(self.is_test_clock(), "only a test clock can be {action}, but this is a system clock");
     }
 }
 

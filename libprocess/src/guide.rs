@@ -32,10 +32,7 @@
 //!     cents: u64,
 //! }
 //!
-//! impl Process for Account {
-//!     // Makes asks from tokio tasks faster. Omit it if a handler can block.
-//!     const RUN_ON_CALLER_THREAD: bool = true;
-//! }
+//! impl Process for Account {}
 //!
 //! fn main() -> Result<(), Box<dyn std::error::Error>> {
 //!     libprocess::run(async {
@@ -59,13 +56,21 @@
 //!
 //! # Threads
 //!
-//! Actors run on worker threads of their own, so a handler can call blocking code such as `blocking_send` or a
-//! synchronous database client. An ask from a tokio task then switches threads twice, which takes microseconds.
+//! An actor runs on the thread of the tokio task that asks it, or on a worker thread. If its handlers block, for example on
+//! SQLite, files or a mutex, its type moves to threads of its own. None of this needs a setting.
 //!
-//! [`RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD), as above, lets an actor run on the thread of the task that
-//! asks it instead. [`NodeBuilder::run_on_caller_thread`](crate::NodeBuilder::run_on_caller_thread) does that for a whole node.
-//! Do not opt in if a handler blocks, takes more than about a millisecond, or waits for a task that it has spawned. On a
-//! tokio thread, `block_on`, `blocking_send` and `blocking_lock` panic, and a stuck handler keeps the program from exiting.
+//! Handlers follow tokio's rule: `block_on`, `blocking_send` and `blocking_lock` panic. An actor that calls them, or uses a
+//! crate that does, such as `postgres` or `reqwest::blocking`, says so:
+//!
+//! ```
+//! struct Importer(tokio::sync::mpsc::Sender<String>);
+//!
+//! impl libprocess::Process for Importer {
+//!     const RUN_ON_CALLER_THREAD: bool = false;
+//! }
+//! ```
+//!
+//! The [`runtime`](crate::runtime) module has the details.
 //!
 //! # Feature flags
 //!

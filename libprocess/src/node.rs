@@ -337,7 +337,7 @@ impl Node {
                         // The sleep only fails when the node shuts down.
                         let _ = clock.sleep(time).await;
                     }
-                    work();
+                    crate::runtime::allow_blocking(work);
                 }),
             ),
         }

@@ -7,7 +7,7 @@ use crate::{Context, Failure, Upid};
 
 /// An actor: private state that handles the events in its mailbox one at a time.
 ///
-/// Events from one sender are handled in the order they were sent. A handler that blocks occupies a worker thread. To
+/// Events from one sender are handled in the order they were sent. A handler that blocks occupies a thread. To
 /// wait, prefer an [async handler](crate::AsyncHandler), which holds back later events, or [`Context::spawn`], which
 /// delivers the result as another event.
 ///
@@ -22,12 +22,13 @@ pub trait Process: Sized + Send + 'static {
     /// The prefix of generated ids. For example, `slave` produces `slave(1)`, `slave(2)` and so on.
     const ID_PREFIX: &'static str = "process";
 
-    /// Whether the actor may run on the thread of a tokio task that asks it, which makes such asks much faster.
+    /// Whether the actor follows tokio's rule, which lets it run on the thread of a task that asks it.
     ///
-    /// Set it only if all handlers are short and never block: `block_on`, `blocking_send` and `blocking_lock` panic
-    /// on a tokio thread. See [the rules](crate::runtime#running-on-the-callers-thread).
-    #[doc(alias = "inline")]
-    const RUN_ON_CALLER_THREAD: bool = false;
+    /// Set it to `false` if a handler calls `block_on`, `blocking_send` or `blocking_lock`, which otherwise panic, or uses a
+    /// crate that does, such as `postgres` or `reqwest::blocking`. Each ask from a tokio task then switches threads. Other
+    /// blocking [needs no setting](crate::runtime#blocking).
+    #[doc(alias("inline", "block_on", "blocking"))]
+    const RUN_ON_CALLER_THREAD: bool = true;
 
     /// Whether the actor answers its [deferred replies](crate::Pid::ask_future), such as long polls, in its stop hooks.
     /// A graceful shutdown then runs those hooks at once, and does not wait for the replies first.

@@ -11,7 +11,7 @@ use crate::mailbox::{BodyRef, Cell, Drive, Inbox, Turn};
 use crate::node::{Running, cleanup};
 use crate::panic::{self, Panic};
 use crate::pid::{AnyProcess, Shared, Stage, lineage};
-use crate::runtime::{Runtime, Slice, Work, ticks, with_budget};
+use crate::runtime::{Runtime, Slice, allow_blocking, report_of, ticks, with_budget};
 use crate::{Context, DeadLetterReason, Exit, Failure, Process};
 
 /// The part of an actor that only the running thread accesses. `process` is dropped before `cx`, whose
@@ -46,57 +46,17 @@ enum Next {
 impl<P: Process> Drive<Body<P>> for Shared {
     type Place = Runtime;
 
-    fn run(mut turn: Turn<Self, Body<P>>) -> Option<Turn<Self, Body<P>>> {
-        if turn.cell().lifecycle.blocks()
-            && let Some(threads) = turn.cell().other_threads()
-        {
-            threads.schedule(Work::from(turn));
-            return None;
+    fn run(turn: Turn<Self, Body<P>>) -> Option<Turn<Self, Body<P>>> {
+        if !turn.cell().may_block::<P>() {
+            return run_turn(turn);
         }
-        let began = ticks();
-        let mut slice = Slice::new(began);
-        turn.cell().note_run(began);
-        let clock = turn.cell().node.test_clock();
-        let mut counted = began;
-        loop {
-            let next = turn.with_waker(|inbox, place, waker| handle(inbox, place, waker, &mut slice));
-            let now = ticks();
-            let took = now.wrapping_sub(std::mem::replace(&mut counted, now));
-            if took > 0 {
-                turn.cell().note_busy(took);
-            }
-            let yielded = match next {
-                Next::Park => match turn.park() {
-                    Ok(()) => None,
-                    Err(again) => {
-                        turn = again;
-                        continue;
-                    }
-                },
-                Next::Suspend => match turn.suspend() {
-                    Err(woken) if !(slice.count() && slice.is_over(woken.cell().node.runtime())) => {
-                        turn = woken;
-                        continue;
-                    }
-                    suspended => suspended.err(),
-                },
-                Next::Yield => Some(turn),
-                Next::End => {
-                    finish(turn, true, None);
-                    return None;
-                }
-                Next::Panicked(panic) => {
-                    finish(turn, true, Some(panic));
-                    return None;
-                }
-            };
-            match (&yielded, clock) {
-                (Some(turn), _) => turn.cell().note_ready(),
-                (None, Some(clock)) => clock.end(1),
-                (None, None) => {}
-            }
-            return yielded;
-        }
+        let turn = if turn.cell().lifecycle.blocks() || turn.cell().node.runtime().is_own() {
+            let (runtime, threads) = (Arc::clone(turn.cell().node.runtime()), turn.cell().own_threads());
+            runtime.place_blocking(threads, turn).err()?
+        } else {
+            turn
+        };
+        allow_blocking(|| run_turn(turn))
     }
 
     fn end(turn: Turn<Self, Body<P>>) {
@@ -105,6 +65,54 @@ impl<P: Process> Drive<Body<P>> for Shared {
 
     fn place(&self) -> &Arc<Runtime> {
         self.node.runtime()
+    }
+}
+
+#[inline(never)]
+fn run_turn<P: Process>(mut turn: Turn<Shared, Body<P>>) -> Option<Turn<Shared, Body<P>>> {
+    let began = ticks();
+    let mut slice = Slice::new(began);
+    turn.cell().note_run(began);
+    let clock = turn.cell().node.test_clock();
+    let mut counted = began;
+    loop {
+        let next = turn.with_waker(|inbox, place, waker| handle(inbox, place, waker, &mut slice));
+        let now = ticks();
+        let took = now.wrapping_sub(std::mem::replace(&mut counted, now));
+        if took > 0 {
+            turn.cell().note_busy(took);
+        }
+        let yielded = match next {
+            Next::Park => match turn.park() {
+                Ok(()) => None,
+                Err(again) => {
+                    turn = again;
+                    continue;
+                }
+            },
+            Next::Suspend => match turn.suspend() {
+                Err(woken) if !(slice.count() && slice.is_over(woken.cell().node.runtime())) => {
+                    turn = woken;
+                    continue;
+                }
+                suspended => suspended.err(),
+            },
+            Next::Yield => Some(turn),
+            Next::End => {
+                finish(turn, true, None);
+                return None;
+            }
+            Next::Panicked(panic) => {
+                finish(turn, true, Some(panic));
+                return None;
+            }
+        };
+        match (&yielded, clock) {
+            (Some(turn), _) => turn.cell().note_ready(),
+            (None, Some(clock)) => clock.end(1),
+            (None, None) => {}
+        }
+        return yielded;
     }
 }
 
@@ -255,7 +263,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
         panicked = panicked.or(cx.cancel_tasks());
         if let Some(panic) = &panicked {
             // This replaces any earlier failure, whose destructor may itself panic.
-            let _ = panic::catch(|| cx.panicked(panic.text()));
+            let _ = panic::catch(|| cx.panicked(&report_of(panic.text())));
         }
         // Record the failure first, because `finalize` may notify code that looks it up.
         note_failure::<P>(cell, cx.exit());
@@ -264,7 +272,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
             cx.assert_of(cell);
             match (finalized, cx.exit()) {
                 (Ok(()), _) => {}
-                (Err(panic), None) => cx.panicked(panic.text()),
+                (Err(panic), None) => cx.panicked(&report_of(panic.text())),
                 // Keep the first failure as the exit reason.
                 (Err(panic), Some(_)) => log_second_failure(cell, panic.text()),
             }

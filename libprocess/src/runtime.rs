@@ -1,10 +1,39 @@
-//! The work-stealing runtime that runs actors and background tasks.
+//! The threads that run actors and background tasks.
 //!
-//! A node uses the tokio runtime that it was started in for sockets, files, subprocesses and tokio timers,
-//! and a separate run queue for its actors. By default that is a pool of worker threads shared by all nodes
-//! of the program, with one thread per core (set `LIBPROCESS_NUM_WORKER_THREADS` to override this). A node
-//! can instead be built with a custom [`Scheduler`], such as one that derives the execution order from a
-//! seed.
+//! A node uses the tokio runtime that it was started in for sockets, files, subprocesses and tokio timers. It chooses
+//! the thread for each turn of an actor, and needs no setting for that:
+//!
+//! | The actor | runs on |
+//! |---|---|
+//! | is idle, and a tokio task asks it or wakes its async handler | that task's thread, as soon as the task waits |
+//! | is of a type that has recently blocked | threads of that type, up to 512, which start on demand |
+//! | otherwise | a worker |
+//!
+//! All nodes of a program share the workers, one per core unless `LIBPROCESS_NUM_WORKER_THREADS` is set. A node with
+//! a custom [`Scheduler`], such as a simulation, runs everything there.
+//!
+//! # Blocking
+//!
+//! **Handlers and tasks follow tokio's rule:** `block_on`, `blocking_send` and `blocking_lock` panic, on whichever
+//! thread they run. An actor that calls them sets [`RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD) to
+//! `false`. So does one that blocks until a tokio task has run, which is `block_on` by other means.
+//!
+//! **A handler that merely blocks**, on a file, a database or a mutex, needs no setting. Every 10 ms, a monitor thread
+//! looks for turns that last another half millisecond. If the thread is asleep, the actor's type moves to threads of its
+//! own, until it has gone 10,000 turns without that. If the thread computes, the type stays on the workers while its turns
+//! average over 50 µs. Only Linux tells the two apart; elsewhere both move.
+//!
+//! The first slow turn holds its thread. Within 20 ms, the monitor moves the waiting actors and replies elsewhere, and has
+//! another thread poll tokio's sockets and timers. On a tokio thread, the last task that the handler has spawned or
+//! woken waits until it returns, and so does the shutdown of the runtime. A turn of five seconds is logged.
+//!
+//! # What never waits behind a handler
+//!
+//! * Timers fire on the thread of the node's clock.
+//! * At least one of tokio's threads is always free of actors, for sockets, heartbeats and
+//!   [`Node::run_io`](crate::Node::run_io). A runtime with one thread therefore never runs them, and its asks switch
+//!   threads, which takes microseconds.
+//! * An actor never runs inside its caller, so the caller's locks and timeouts are unaffected.
 //!
 //! # Scheduling
 //!
@@ -14,13 +43,12 @@
 //!   actors therefore run in FIFO order, and an actor with many senders handles many messages per turn.
 //! * An idle worker steals half of another worker's queue. Sleeping workers are woken one at a time: a
 //!   searching worker wakes the next one only after it finds work and more remains, so a burst does not wake
-//!   them all.
+//!   them all. If all workers are stalled, the monitor starts another, up to 32.
 //! * An actor handles 128 messages per turn before it goes to the back of the queue. It handles more if they
 //!   take less than 50 µs, and fewer if the turn reaches 10 to 20 ms.
-//! * A slow handler stalls only its own worker. A monitor thread lets other workers take the work queued
-//!   behind it, and logs the actor's address after five seconds. If slow handlers stall all workers for 200
-//!   ms, the monitor starts another worker. Move long blocking calls to the [blocking thread
-//!   pool](crate::Context::run_blocking), or to a [pool of blocking workers](crate::pool::PoolBuilder::blocking).
+//! * Actors that keep waking each other on a tokio thread move to the workers after 100 µs.
+//! * Async handlers have tokio's cooperative budget, so like a tokio task, they must not wait for tokio's channels or
+//!   sockets with another executor's `block_on`.
 //! * Run long, low-priority work on a thread that has called [`lower_priority`].
 //!
 //! # When no thread can be started
@@ -31,58 +59,31 @@
 //!
 //! tokio's `spawn_blocking` panics instead, and so do `tokio::fs` and `lookup_host`, which call it. Use
 //! [`run_blocking`] and [`resolve`](crate::resolve) in a program that must survive such a shortage.
-//!
-//! # Using tokio
-//!
-//! Actors and background tasks run in the context of the node's tokio runtime, so they can use tokio as they
-//! would on one of its threads. A future that mostly waits for sockets is faster on tokio's own threads; see
-//! [`Node::run_io`](crate::Node::run_io).
-//!
-//! By default, handlers never run on tokio's threads. They can call `block_on`, `blocking_send` and
-//! `blocking_lock`, and a slow one delays no tokio task. Async handlers have tokio's cooperative budget, so like a tokio
-//! task, they must not wait for tokio's channels or sockets with another executor's `block_on`.
-//!
-//! # Running on the caller's thread
-//!
-//! An ask from a tokio task switches threads twice, which costs far more than a short handler. To avoid that, opt in
-//! for an actor type with [`Process::RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD), or for a whole
-//! node with [`NodeBuilder::run_on_caller_thread`](crate::NodeBuilder::run_on_caller_thread).
-//!
-//! When a task of a multi-threaded tokio runtime then asks an idle actor, or wakes its async handler, the actor runs
-//! on the same tokio thread as soon as that task waits. It never runs inside the caller, so the caller's locks and
-//! timeouts are unaffected. These rules keep sockets responsive:
-//!
-//! * At least one of tokio's threads is always free of actors. A runtime with one thread never runs them.
-//! * Work that continues for more than 100 µs moves to the worker pool after the current turn.
-//! * After a turn of more than a millisecond, the pool is used for ten times as long, up to five seconds. Every
-//!   eighth turn is timed, and one of 20 ms is always noticed.
-//! * If a handler or the caller blocks the thread, the monitor moves the waiting actor and replies elsewhere
-//!   within 20 ms, and has another tokio thread poll the sockets.
-//!
-//! Do not opt in for an actor whose handlers block. As in any tokio task, `block_on`, `blocking_send` and
-//! `blocking_lock` panic there, the last tokio task that a handler spawns or wakes waits until the handler returns,
-//! and a handler that never returns keeps the runtime from shutting down.
 
 mod background;
 mod blocking;
 mod blocking_pool;
 mod budget;
+mod context;
 mod handoff;
 mod idle;
 mod monitor;
 mod pool;
 mod scheduler;
 mod slice;
+mod slow_types;
 mod sync;
 mod task;
-mod tokio_scheduler;
 mod tokio_worker;
 mod worker;
 
+use std::any::TypeId;
 use std::collections::HashMap;
 use std::io;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
+
+use parking_lot::Mutex;
 
 pub use background::lower_priority;
 pub use blocking_pool::run_blocking;
@@ -90,20 +91,25 @@ pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use blocking::BlockingThreads;
 pub(crate) use budget::{poll_budget, with_budget};
+pub(crate) use context::{allow_blocking, report_of};
 pub(crate) use monitor::{TICK, WatchedNode, ticks};
 pub(crate) use slice::Slice;
 pub(crate) use task::{Task, Tasks};
 pub(crate) use tokio_worker::wake_consumer;
-pub(crate) use worker::defer_cleanup;
+pub(crate) use worker::{defer_cleanup, is_worker_thread};
 
 use crate::mailbox::{Host, Ready};
 use crate::{Upid, panic};
+use monitor::activity::Watch;
 use pool::Pool;
-use tokio_scheduler::TokioScheduler;
+use slow_types::{ActorType, SlowType};
 use tokio_worker::TokioWorkers;
 
 /// The wait between attempts to start a thread.
 pub(crate) const THREAD_RETRY_WAIT: Duration = Duration::from_millis(100);
+
+/// The limit of the threads for one actor type that blocks.
+const MOVED_THREADS_MAX: usize = 512;
 
 /// Runs a future to completion on a new tokio runtime. Use it in a `main` function that has no other need for
 /// tokio.
@@ -139,32 +145,33 @@ pub fn run<F: Future>(program: F) -> std::io::Result<F::Output> {
 pub(crate) struct Runtime {
     pub(crate) tokio: tokio::runtime::Handle,
     queue: Queue,
-    caller_thread: CallerThread,
+    handlers: Handlers,
     /// Started by the first actor that runs on its caller's thread. A single-threaded runtime has none.
     tokio_workers: OnceLock<Option<Arc<TokioWorkers>>>,
-    /// Whether the scheduler also runs blocking work.
-    schedules_blocking_work: bool,
+    /// The threads of each actor type that has blocked.
+    moved: Mutex<HashMap<ActorType, Arc<BlockingThreads>>>,
 }
 
 /// The threads that a node's actors run on.
 pub(crate) enum Threads {
-    Pool(CallerThread),
-    /// Only those of the tokio runtime.
+    Pool,
+    /// Those of the tokio runtime, as its tasks.
     Tokio,
     Custom(Arc<dyn Scheduler>),
 }
 
-/// Which actors of a node may run on the tokio thread of their caller.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) enum CallerThread {
-    /// Those whose type opts in.
-    #[default]
-    OptedIn,
-    Always,
+/// Which rule the handlers and tasks of a node follow.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Handlers {
+    /// That of tokio, unless an actor's type says otherwise.
+    Async,
+    /// All may block, and none runs on a tokio thread.
+    Dedicated,
 }
 
 enum Queue {
     Pool(&'static Pool),
+    Tokio,
     Custom(Arc<dyn Scheduler>),
 }
 
@@ -187,47 +194,42 @@ impl Runtime {
     /// # Errors
     ///
     /// Fails if there is no custom scheduler and the worker pool cannot be started.
-    pub(crate) fn new(tokio: tokio::runtime::Handle, threads: Threads) -> io::Result<Self> {
-        let schedules_blocking_work = matches!(threads, Threads::Custom(_));
-        let (queue, caller_thread) = match threads {
-            Threads::Pool(caller_thread) => (Queue::Pool(pool::get()?), caller_thread),
-            Threads::Tokio => {
-                (Queue::Custom(Arc::new(TokioScheduler(tokio.clone()))), CallerThread::default())
-            }
-            Threads::Custom(scheduler) => (Queue::Custom(scheduler), CallerThread::default()),
+    pub(crate) fn new(
+        tokio: tokio::runtime::Handle,
+        threads: Threads,
+        handlers: Handlers,
+    ) -> io::Result<Self> {
+        let queue = match threads {
+            Threads::Tokio if handlers == Handlers::Async => Queue::Tokio,
+            Threads::Pool | Threads::Tokio => Queue::Pool(pool::get()?),
+            Threads::Custom(scheduler) => Queue::Custom(scheduler),
         };
-        Ok(Self { tokio, queue, caller_thread, tokio_workers: OnceLock::new(), schedules_blocking_work })
+        Ok(Self { tokio, queue, handlers, tokio_workers: OnceLock::new(), moved: Mutex::default() })
     }
 
-    /// Returns `true` if the node uses a custom [`Scheduler`].
+    /// Returns `true` if the node has a run queue of its own, whose order is deterministic.
     pub(crate) fn is_own(&self) -> bool {
-        matches!(self.queue, Queue::Custom(_))
+        !matches!(self.queue, Queue::Pool(_))
     }
 
     /// Returns the simulated duration of blocking work, if the node uses a custom [`Scheduler`].
     pub(crate) fn blocking_time(&self) -> Option<Duration> {
         match &self.queue {
-            Queue::Custom(scheduler) if self.schedules_blocking_work => Some(scheduler.blocking_time()),
-            _ => None,
+            Queue::Custom(scheduler) => Some(scheduler.blocking_time()),
+            Queue::Pool(_) | Queue::Tokio => None,
         }
     }
 
     /// Runs `job` on the blocking thread pool.
     pub(crate) fn run_blocking(&self, job: impl FnOnce() + Send + 'static) {
-        let hold = self.is_own().then(|| self.hold_paused_time());
-        let job = move || {
-            let _hold = hold;
-            job();
-        };
         blocking_pool::submit(&self.tokio, Box::new(job));
     }
 
-    /// Keeps tokio's paused time from skipping ahead until the result is dropped. Only a blocking task of its own
-    /// does that. If tokio has no thread for one, the time may skip.
-    fn hold_paused_time(&self) -> std::sync::mpsc::Sender<()> {
-        let (hold, released) = std::sync::mpsc::channel();
-        drop(panic::catch(|| self.tokio.spawn_blocking(move || released.recv())));
-        hold
+    /// Calls `f` in the context that the node's handlers expect, on a thread that is not in any.
+    fn enter<T>(&self, f: impl FnOnce() -> T) -> T {
+        context::enter(&self.tokio, || {
+            if self.handlers == Handlers::Dedicated { allow_blocking(f) } else { f() }
+        })
     }
 
     /// Calls `f` for each entry of `table`. With a custom scheduler, the order is deterministic.
@@ -259,28 +261,47 @@ impl Runtime {
     pub(crate) fn schedule(&self, work: Work) {
         match &self.queue {
             Queue::Pool(pool) => worker::schedule(pool, work),
+            Queue::Tokio => self.schedule_as_task(work),
             Queue::Custom(scheduler) => scheduler.schedule(Runnable(work)),
         }
     }
 
-    /// Schedules an actor that has been woken. `opted_in` says whether its type may run on the caller's thread.
+    /// Schedules new work at the back of the queue, because the caller may be spawning in bulk.
     #[inline]
-    pub(crate) fn wake(&self, work: Work, wakeup: Wakeup, opted_in: bool) {
-        match (&self.queue, wakeup) {
-            (Queue::Pool(pool), Wakeup::Nearby) if !worker::is_worker_thread() => {
-                self.wake_for_caller(pool, work, opted_in);
+    pub(crate) fn schedule_last(&self, work: Work) {
+        match &self.queue {
+            Queue::Pool(pool) => worker::schedule_last(pool, work),
+            Queue::Tokio | Queue::Custom(_) => self.schedule(work),
+        }
+    }
+
+    #[cold]
+    fn schedule_as_task(&self, work: Work) {
+        self.tokio.spawn(async move {
+            budget::save();
+            // As on the pool, synchronous handlers have no budget.
+            tokio::task::unconstrained(async { Runnable(work).run() }).await;
+        });
+    }
+
+    /// Schedules an actor that has been woken.
+    #[inline]
+    pub(crate) fn wake(&self, work: Work, wakeup: Wakeup, may_block: bool) {
+        match &self.queue {
+            Queue::Pool(pool) if !worker::is_worker_thread() => {
+                self.wake_from_outside(pool, work, wakeup, may_block)
             }
             _ => self.schedule(work),
         }
     }
 
-    /// Schedules an actor for a caller outside the pool that is about to wait.
-    fn wake_for_caller(&self, pool: &'static Pool, work: Work, opted_in: bool) {
-        let is_allowed = match self.caller_thread {
-            CallerThread::OptedIn => opted_in,
-            CallerThread::Always => true,
-        };
-        if !is_allowed {
+    fn wake_from_outside(&self, pool: &'static Pool, work: Work, wakeup: Wakeup, may_block: bool) {
+        let slow = work.slow_type();
+        let Err(work) = self.move_if_blocking(slow, work) else { return };
+        if matches!(wakeup, Wakeup::Pool) {
+            return pool.inject(work);
+        }
+        if slow.is_some() || may_block || self.handlers == Handlers::Dedicated {
             return pool.inject_for_caller(work);
         }
         match self.tokio_workers.get_or_init(|| pool.monitor.tokio_workers.get(pool, &self.tokio)) {
@@ -289,23 +310,57 @@ impl Runtime {
         }
     }
 
+    /// Passes the actor of a type that blocks to the threads of that type, and returns any other.
+    #[inline]
+    fn move_if_blocking(&self, slow: Option<&SlowType>, work: Work) -> Result<(), Work> {
+        match work.actor_type().filter(|_| slow.is_some_and(SlowType::blocks)) {
+            Some(actor_type) => self.threads_of(actor_type).schedule(work),
+            None => Err(work),
+        }
+    }
+
+    #[cold]
+    fn threads_of(&self, actor_type: ActorType) -> Arc<BlockingThreads> {
+        Arc::clone(
+            self.moved.lock().entry(actor_type).or_insert_with(|| BlockingThreads::new(MOVED_THREADS_MAX)),
+        )
+    }
+
+    /// Runs the actor of a slow type on this worker, or passes it on.
+    #[cold]
+    fn run_slow(&self, slow: &SlowType, work: Work) -> Option<Work> {
+        let work = self.move_if_blocking(Some(slow), work).err()?;
+        slow.account(|| work.run(self))
+    }
+
+    /// Passes on the turn of an actor that may block, or returns it if it can run on this thread. `own` are the
+    /// threads that its pool or keys have reserved.
+    pub(crate) fn place_blocking<T: Into<Work> + 'static>(
+        &self,
+        own: Option<Arc<BlockingThreads>>,
+        turn: T,
+    ) -> Result<(), T> {
+        let threads = match self.queue {
+            Queue::Pool(_) => own,
+            Queue::Tokio => own.or_else(|| Some(self.threads_of(TypeId::of::<T>().into()))),
+            Queue::Custom(_) => None,
+        };
+        match threads.filter(|threads| !threads.is_current()) {
+            Some(threads) => threads.schedule(turn),
+            None => Err(turn),
+        }
+    }
+
     /// Calls an actor's handler outside its turn, while letting the monitor detect if it is slow.
     #[cfg(feature = "http")]
     pub(crate) fn watched<T>(&self, identity: usize, handler: impl FnOnce() -> T) -> T {
-        let _watch = match &self.queue {
-            Queue::Pool(pool) => monitor::external::Watch::begin(&pool.monitor, identity),
-            Queue::Custom(_) => None,
-        };
+        let _watch = self.watch_handler(identity, None);
         handler()
     }
 
-    /// Schedules new work at the back of the queue, because the caller may be spawning in bulk.
-    #[inline]
-    pub(crate) fn schedule_last(&self, work: Work) {
-        match &self.queue {
-            Queue::Pool(pool) => worker::schedule_last(pool, work),
-            Queue::Custom(scheduler) => scheduler.schedule(Runnable(work)),
-        }
+    fn watch_handler(&self, identity: usize, actor_type: Option<ActorType>) -> Option<Watch> {
+        let Queue::Pool(pool) = &self.queue else { return None };
+        Watch::begin_waking(&pool.monitor, identity, actor_type)
     }
 }
 
@@ -320,6 +375,16 @@ impl Work {
     #[inline]
     fn identity(&self) -> usize {
         self.actor().unwrap_or(FUTURE)
+    }
+
+    #[inline]
+    fn actor_type(&self) -> Option<ActorType> {
+        self.body_type().map(ActorType::from)
+    }
+
+    #[inline]
+    fn slow_type(&self) -> Option<&'static SlowType> {
+        self.actor_type()?.slow()
     }
 }
 

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const INNER_MODULES: [&str; 7] = ["clock", "future", "mailbox", "panic", "runtime", "tracked", "upid"];
+const INNER_MODULES: [&str; 8] = ["clock", "future", "mailbox", "os", "panic", "runtime", "tracked", "upid"];
 
 /// The items of the inner modules that they import through the crate root.
 const INNER_ITEMS: [&str; 5] = ["Clock", "Failure", "Future", "Promise", "Upid"];

@@ -2,12 +2,16 @@
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use tracing::error;
 
-use super::{Callback, ClockState, Shared, State};
+use super::{Callback, ClockState, Shared, State, TokioTime};
 use crate::panic;
 use crate::runtime::THREAD_RETRY_WAIT;
+
+/// How often the thread checks whether tokio's time has been resumed.
+const PAUSED_WAIT: Duration = Duration::from_millis(20);
 
 /// Starts the driver thread unless it runs. It exits when the last handle to the clock is dropped.
 pub(super) fn start(shared: &Arc<Shared>, state: &mut State) -> io::Result<()> {
@@ -38,9 +42,11 @@ fn drive(shared: &Shared) {
         match (state.reading, next) {
             (ClockState::Running(..), Some(due)) => {
                 let now = shared.now(state.reading);
-                if due > now {
-                    state.wakes_at = Some(due);
-                    shared.changed.wait_for(&mut state, due - now);
+                // While tokio's time is paused, a task fires the timers, in an order that a test can rely on.
+                let is_paused = shared.tokio().is_some_and(TokioTime::is_paused);
+                if due > now || is_paused {
+                    state.wakes_at = Some(if is_paused { now } else { due });
+                    shared.changed.wait_for(&mut state, if is_paused { PAUSED_WAIT } else { due - now });
                     state.wakes_at = None;
                     continue;
                 }

@@ -2,9 +2,8 @@
 //!
 //! # Testing with tokio's paused time
 //!
-//! Under `#[tokio::test(start_paused = true)]`, build the node with [`tokio_time`](crate::NodeBuilder::tokio_time).
-//! Its actors then run as tokio tasks, and their timers follow tokio's clock. Without it, tokio does not see that an actor
-//! is busy on another thread, skips ahead, and lets every timeout expire.
+//! A node follows tokio's paused time, under `#[tokio::test(start_paused = true)]` or after `tokio::time::pause`. Its timers
+//! use that time, and tokio does not skip ahead while an actor has work to do.
 //!
 //! ```
 //! use std::time::Duration;
@@ -16,7 +15,7 @@
 //!
 //! # #[tokio::main(flavor = "current_thread", start_paused = true)]
 //! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
-//! let node = Node::builder().local_only().tokio_time().start().await?;
+//! let node = Node::builder().start().await?;
 //! let lease = node.spawn(Lease(true));
 //! lease.tell(|_lease, cx| {
 //!     cx.spawn_timer(Duration::from_secs(3600), |lease, _cx| lease.0 = false);
@@ -27,7 +26,8 @@
 //! ```
 //!
 //! Sleep past a deadline instead of calling `tokio::time::advance`, which returns before expired timers have fired.
-//! Handlers must not block in this mode. As in any test with paused time, tokio also skips ahead while tasks wait for a socket.
+//! A node that starts paused runs its actors as tokio tasks, in the same order in every run. As in any test with paused
+//! time, tokio skips ahead while tasks wait for a socket.
 //!
 //! # Testing with virtual time
 //!

@@ -1,5 +1,6 @@
 //! Type-erased run queue entries: runnable actors and futures.
 
+use std::any::TypeId;
 use std::mem::ManuallyDrop;
 use std::ptr::NonNull;
 use std::sync::Arc;
@@ -50,7 +51,8 @@ struct Kind<L: Host> {
     run: unsafe fn(NonNull<()>, &L) -> Option<Ready<L>>,
     end: unsafe fn(NonNull<()>),
     place: unsafe fn(NonNull<()>) -> *const Arc<L>,
-    is_actor: bool,
+    /// The type of an actor's body.
+    body: Option<TypeId>,
 }
 
 /// # Safety
@@ -72,7 +74,7 @@ impl<S: Drive<B>, B: Send + 'static> From<Turn<S, B>> for Ready<S::Place> {
                 end: |at| S::end(unsafe { turn(at) }),
                 // SAFETY: this is the pointer created below, which keeps the cell alive.
                 place: |at| unsafe { at.cast::<Cell<S, B>>().as_ref() }.shared.place(),
-                is_actor: true,
+                body: Some(TypeId::of::<B>()),
             }
         };
         // SAFETY: an `Arc` pointer is never null.
@@ -96,7 +98,7 @@ impl<L: Host> From<Runnable<Arc<L>>> for Ready<L> {
                 // SAFETY: this is the pointer created below, and it retains ownership. The metadata lives in
                 // the task, not in this temporary handle.
                 place: |at| ManuallyDrop::new(unsafe { Runnable::<Arc<L>>::from_raw(at) }).metadata(),
-                is_actor: false,
+                body: None,
             }
         };
         Self { at: future.into_raw(), kind }
@@ -124,7 +126,13 @@ impl<L: Host> Ready<L> {
     /// future.
     #[inline]
     pub(crate) fn actor(&self) -> Option<usize> {
-        self.kind.is_actor.then(|| self.at.addr().get())
+        self.kind.body.map(|_| self.at.addr().get())
+    }
+
+    /// Returns the type of the actor's body, or `None` for a future.
+    #[inline]
+    pub(crate) fn body_type(&self) -> Option<TypeId> {
+        self.kind.body
     }
 }
 

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
+use tokio::runtime::{Handle, RuntimeFlavor};
 use tracing::warn;
 
 use super::asks::Asks;
@@ -15,8 +16,9 @@ use super::dead_letters::DeadLetters;
 use super::server::{self, Listener, Server};
 use super::table::Table;
 use super::{Inner, Node, WeakNode};
+use crate::clock::is_time_paused;
 use crate::group::Groups;
-use crate::runtime::{CallerThread, Runtime, Scheduler, Tasks, Threads};
+use crate::runtime::{Handlers, Runtime, Scheduler, Tasks, Threads};
 use crate::tls::Tls;
 use crate::{Clock, remote};
 
@@ -49,7 +51,7 @@ pub struct NodeBuilder {
     clock: Option<Clock>,
     scheduler: Option<CustomScheduler>,
     asks_timeout: Option<Duration>,
-    caller_thread: CallerThread,
+    handlers: Handlers,
     tokio_time: bool,
     runtime_shutdown_timeout: Duration,
     local_only: bool,
@@ -78,7 +80,7 @@ impl Default for NodeBuilder {
             clock: None,
             scheduler: None,
             asks_timeout: None,
-            caller_thread: CallerThread::default(),
+            handlers: Handlers::Async,
             tokio_time: false,
             runtime_shutdown_timeout: RUNTIME_SHUTDOWN_TIMEOUT,
             local_only: false,
@@ -119,7 +121,7 @@ impl NodeBuilder {
         self
     }
 
-    /// Sets the node's clock. The default is the system clock.
+    /// Sets the node's clock. The default is the system clock, which [follows](crate::guide::testing) `tokio::time::pause`.
     pub fn clock(mut self, clock: Clock) -> Self {
         self.clock = Some(clock);
         self
@@ -132,19 +134,22 @@ impl NodeBuilder {
         self
     }
 
-    /// Lets every actor of the node run on the thread of a tokio task that asks it, as if its type set
-    /// [`Process::RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD). Use it only if no handler blocks.
-    #[doc(alias = "inline")]
-    pub fn run_on_caller_thread(mut self) -> Self {
-        self.caller_thread = CallerThread::Always;
+    /// Keeps all actors and tasks of the node off tokio's threads and lets them call `block_on`, as if every type had
+    /// set [`Process::RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD) to `false`.
+    pub fn dedicated_workers(mut self) -> Self {
+        self.handlers = Handlers::Dedicated;
         self
     }
 
-    /// Makes the node work with tokio's paused time, as in `#[tokio::test(start_paused = true)]`.
-    ///
-    /// All actors run as tokio tasks, so tokio does not skip ahead while one has work to do, and handlers must not
-    /// block. The node's [clock](Node::clock) follows tokio's, so `tokio::time::sleep` also moves the actors' timers.
-    /// The [guide](crate::guide::testing) has an example.
+    /// Leaves that choice to each actor's type, which is the default.
+    #[doc(alias = "inline")]
+    pub fn run_on_caller_thread(mut self) -> Self {
+        self.handlers = Handlers::Async;
+        self
+    }
+
+    /// Runs the actors as tokio tasks, so that a test on one thread handles events in the same order in every run. A
+    /// node that starts while tokio's time is paused does so by default.
     #[doc(alias("start_paused", "pause"))]
     pub fn tokio_time(mut self) -> Self {
         self.tokio_time = true;
@@ -196,7 +201,7 @@ impl NodeBuilder {
         self.build()
     }
 
-    fn threads(&mut self) -> io::Result<Threads> {
+    fn threads(&mut self, tokio: &Handle) -> io::Result<Threads> {
         if self.tokio_time && (self.clock.is_some() || self.scheduler.is_some()) {
             let reason =
                 "cannot start a node with both `tokio_time` and a `clock` or `scheduler`: remove one";
@@ -204,13 +209,14 @@ impl NodeBuilder {
         }
         Ok(match self.scheduler.take() {
             Some(CustomScheduler(scheduler)) => Threads::Custom(scheduler),
-            None if self.tokio_time => Threads::Tokio,
-            None => Threads::Pool(self.caller_thread),
+            None if self.tokio_time || (self.clock.is_none() && is_time_paused(tokio)) => Threads::Tokio,
+            None => Threads::Pool,
         })
     }
 
     fn build(mut self) -> io::Result<Node> {
-        let threads = self.threads()?;
+        let runtime = Handle::current();
+        let threads = self.threads(&runtime)?;
         if self.bind.port() == 0 && (self.local_only || cfg!(not(feature = "http"))) {
             self.bind.set_port(placeholder_port());
         }
@@ -220,12 +226,13 @@ impl NodeBuilder {
         let ip = self
             .advertise_ip
             .unwrap_or_else(|| if self.local_only { bound.ip() } else { reachable(bound.ip()) });
-        let runtime = tokio::runtime::Handle::current();
-        let clock = match self.clock {
-            Some(clock) => clock,
-            None if self.tokio_time => Clock::of_tokio(runtime.clone()),
-            None => Clock::system(),
-        };
+        let clock = self.clock.unwrap_or_else(|| match (&threads, runtime.runtime_flavor()) {
+            // Only such a runtime can pause its time.
+            (Threads::Pool | Threads::Tokio, RuntimeFlavor::CurrentThread) => {
+                Clock::of_tokio(runtime.clone())
+            }
+            _ => Clock::system(),
+        });
         clock.start_driver()?;
         let (server, opening) = Server::new(self.server, listener);
         let dead_letters = self.dead_letters;
@@ -243,10 +250,10 @@ impl NodeBuilder {
             metrics,
             #[cfg(feature = "tls")]
             tls: self.tls.clone(),
-            tracks: clock.tracks(),
+            tracks: clock.counts_work(),
             remote: self.remote.open(self.tls.clone(), &clock, self.local_only),
             clock,
-            runtime: Arc::new(Runtime::new(runtime.clone(), threads)?),
+            runtime: Arc::new(Runtime::new(runtime.clone(), threads, self.handlers)?),
             tasks: Tasks::new(member),
             server,
             processes: Table::default(),

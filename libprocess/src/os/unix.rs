@@ -56,3 +56,25 @@ pub(crate) fn add_root_certificates(_: &mut openssl::ssl::SslContextBuilder) {}
 pub(crate) async fn connect_unix(path: &Path) -> io::Result<tokio::net::UnixStream> {
     tokio::net::UnixStream::connect(path).await
 }
+
+/// Lets another thread see whether this one is waiting for something other than a core.
+pub(crate) struct ThreadProbe(Option<std::path::PathBuf>);
+
+impl ThreadProbe {
+    pub(crate) fn current() -> Self {
+        let thread = std::fs::read_link("/proc/thread-self");
+        Self(thread.ok().map(|thread| Path::new("/proc").join(thread).join("stat")))
+    }
+
+    /// Returns `true` unless the system says that the thread is runnable.
+    pub(crate) fn is_asleep(&self) -> bool {
+        let stat = self.0.as_ref().and_then(|path| std::fs::read(path).ok()).unwrap_or_default();
+        // The state follows the thread's name, which is in parentheses.
+        !stat.rsplit(|byte| *byte == b')').next().is_some_and(|fields| fields.starts_with(b" R"))
+    }
+}
+
+/// Returns the CPU time of the current thread.
+pub(crate) fn thread_time() -> std::time::Duration {
+    rustix::time::clock_gettime(rustix::time::ClockId::ThreadCPUTime).try_into().unwrap_or_default()
+}

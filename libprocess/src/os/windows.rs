@@ -7,7 +7,9 @@ use std::process::Command;
 
 use tokio::process::Child;
 
-use crate::subprocess::{KILL, TERMINATE};
+/// The numbers of `SIGKILL` and `SIGTERM`.
+const KILL: i32 = 9;
+const TERMINATE: i32 = 15;
 
 /// Here the option would let two listeners share a port.
 pub(crate) const REUSE_ADDRESS: bool = false;
@@ -60,4 +62,22 @@ unsafe extern "system" {}
 #[link(name = "bcrypt", kind = "raw-dylib")]
 unsafe extern "system" {
     fn BCryptGenRandom(algorithm: *mut std::ffi::c_void, buffer: *mut u8, length: u32, flags: u32) -> i32;
+}
+
+/// Windows has no cheap way to see the state of another thread.
+pub(crate) struct ThreadProbe;
+
+impl ThreadProbe {
+    pub(crate) fn current() -> Self {
+        Self
+    }
+
+    pub(crate) fn is_asleep(&self) -> bool {
+        true
+    }
+}
+
+/// Windows counts the CPU time of a thread too coarsely, and no thread is ever found computing.
+pub(crate) fn thread_time() -> std::time::Duration {
+    std::time::Duration::ZERO
 }

@@ -59,7 +59,7 @@ fn enqueue<P: Process>(
 
 fn schedule<P: Process>(cell: &Shared, turn: Turn<Shared, Body<P>>, wakeup: Wakeup) {
     cell.note_ready();
-    cell.node.runtime().wake(Work::from(turn), wakeup, P::RUN_ON_CALLER_THREAD);
+    cell.node.runtime().wake(Work::from(turn), wakeup, cell.may_block::<P>());
 }
 
 /// Schedules an actor whose async handler is waiting.

@@ -53,7 +53,7 @@ struct Supervised {
 /// Puts an actor that has not run yet under supervision.
 pub(crate) fn supervise(actor: &Arc<dyn AnyProcess>, settings: Supervision) {
     actor.shared().set_managed();
-    if settings.threads.is_some() && !actor.shared().node.runtime().is_own() {
+    if settings.threads.is_some() {
         actor.shared().lifecycle.set_blocks();
     }
     let lineage = Arc::new(Lineage {
@@ -82,10 +82,15 @@ impl Shared {
         self.queue()?.key()
     }
 
-    /// Returns the threads of a blocking actor, unless this is one of them.
-    #[cold]
-    pub(crate) fn other_threads(&self) -> Option<Arc<BlockingThreads>> {
-        self.supervised().filter(|_| !BlockingThreads::is_current())?.settings.threads.clone()
+    /// Returns `true` if the actor runs outside tokio's context, and never on its threads.
+    #[inline]
+    pub(crate) fn may_block<P: crate::Process>(&self) -> bool {
+        !P::RUN_ON_CALLER_THREAD || self.lifecycle.blocks()
+    }
+
+    /// Returns the threads that the actor's pool or keys have reserved.
+    pub(crate) fn own_threads(&self) -> Option<Arc<BlockingThreads>> {
+        self.supervised()?.settings.threads.clone()
     }
 
     /// Records that the exiting actor has lost its state, a message or a reply, for any shutdown that it is part of.

@@ -1,9 +1,9 @@
 //! Low-priority threads for long-running work.
 
-use super::{blocking_pool, tokio_worker, worker};
+use super::{blocking, blocking_pool, tokio_worker, worker};
 
-/// Permanently lowers the scheduling priority of the current thread. Does nothing on a worker thread, because
-/// all actors share those. A thread of the blocking pool exits after its current job.
+/// Permanently lowers the scheduling priority of the current thread. Does nothing on a thread that runs actors,
+/// because they share it. A thread of the blocking pool exits after its current job.
 ///
 /// ```
 /// let adding = std::thread::spawn(|| {
@@ -13,7 +13,7 @@ use super::{blocking_pool, tokio_worker, worker};
 /// assert_eq!(adding.join().ok(), Some(500_500));
 /// ```
 pub fn lower_priority() {
-    if !worker::is_worker_thread() && !tokio_worker::is_running() {
+    if !worker::is_worker_thread() && !tokio_worker::is_running() && !blocking::is_blocking_thread() {
         libprocess_stout::lower_priority();
         blocking_pool::retire_current_thread();
     }

@@ -2,11 +2,11 @@
 
 use std::cell::Cell;
 use std::collections::VecDeque;
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 use std::time::Duration;
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
-use tracing::error;
+use tracing::warn;
 
 use super::Work;
 use crate::panic;
@@ -15,7 +15,12 @@ use crate::panic;
 const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
 thread_local! {
-    static IS_BLOCKING_THREAD: Cell<bool> = const { Cell::new(false) };
+    /// The address of the set that this thread belongs to, or 0.
+    static CURRENT: Cell<usize> = const { Cell::new(0) };
+}
+
+pub(super) fn is_blocking_thread() -> bool {
+    CURRENT.get() != 0
 }
 
 /// A limited number of threads, which are started on demand.
@@ -29,6 +34,7 @@ pub(crate) struct BlockingThreads {
 struct State {
     queue: VecDeque<Work>,
     threads: usize,
+    /// The threads without work, including those that are still starting.
     idle: usize,
 }
 
@@ -43,55 +49,63 @@ impl BlockingThreads {
         Arc::new(Self { threads_max: threads_max.max(1), state: Mutex::default(), has_work: Condvar::new() })
     }
 
-    pub(crate) fn is_current() -> bool {
-        IS_BLOCKING_THREAD.get()
+    pub(super) fn is_current(&self) -> bool {
+        CURRENT.get() == std::ptr::from_ref(self).addr()
     }
 
-    pub(crate) fn schedule(self: Arc<Self>, work: Work) {
-        let mut state = self.state.lock();
-        state.queue.push_back(work);
-        self.has_work.notify_one();
-        if state.queue.len() <= state.idle || state.threads == self.threads_max {
-            return;
-        }
-        state.threads += 1;
+    /// Queues the turn of an actor. Returns it if there is no thread, and none can be started.
+    pub(super) fn schedule<T: Into<Work>>(self: &Arc<Self>, turn: T) -> Result<(), T> {
+        let Some(mut state) = self.find_thread() else { return Err(turn) };
+        state.queue.push_back(turn.into());
         drop(state);
-        let this = Arc::clone(&self);
-        if let Err(error) =
-            std::thread::Builder::new().name("blocking".to_owned()).spawn(move || this.serve())
-        {
-            error!(%error, "failed to start a thread for blocking actors; using a worker thread");
-            let mut state = self.state.lock();
-            state.threads -= 1;
-            Self::run_queue(&mut state);
+        self.has_work.notify_one();
+        Ok(())
+    }
+
+    /// Starts a thread unless one is idle. Returns `None` if there is no thread at all.
+    fn find_thread(self: &Arc<Self>) -> Option<MutexGuard<'_, State>> {
+        static WARNING: Once = Once::new();
+        let mut state = self.state.lock();
+        if state.queue.len() >= state.idle && state.threads < self.threads_max {
+            let this = Arc::clone(self);
+            match std::thread::Builder::new().name("blocking".to_owned()).spawn(move || this.serve()) {
+                Ok(_) => (state.threads, state.idle) = (state.threads + 1, state.idle + 1),
+                Err(error) => {
+                    WARNING.call_once(|| warn!(%error, "failed to start a thread for blocking actors"))
+                }
+            }
         }
+        (state.threads > 0).then_some(state)
     }
 
     fn serve(&self) {
+        CURRENT.set(std::ptr::from_ref(self).addr());
         let mut state = self.state.lock();
         loop {
-            Self::run_queue(&mut state);
-            state.idle += 1;
-            let waited = self.has_work.wait_for(&mut state, IDLE_TIMEOUT);
-            state.idle -= 1;
-            if waited.timed_out() && state.queue.is_empty() {
-                state.threads -= 1;
+            while let Some(work) = state.queue.pop_front() {
+                state.idle -= 1;
+                // An actor catches its own panics. If one escapes anyway, keep the thread.
+                MutexGuard::unlocked(&mut state, || drop(panic::catch(|| run(work))));
+                state.idle += 1;
+            }
+            if self.has_work.wait_for(&mut state, IDLE_TIMEOUT).timed_out() && state.queue.is_empty() {
+                (state.threads, state.idle) = (state.threads - 1, state.idle - 1);
                 return;
             }
         }
     }
+}
 
-    fn run_queue(state: &mut MutexGuard<'_, State>) {
-        IS_BLOCKING_THREAD.set(true);
-        while let Some(work) = state.queue.pop_front() {
-            let yielded = MutexGuard::unlocked(state, || {
-                let runtime = Arc::clone(work.place());
-                let _entered = runtime.tokio.enter();
-                // An actor catches its own panics. If one escapes anyway, keep the thread.
-                panic::catch(|| work.run(&runtime)).ok().flatten()
-            });
-            state.queue.extend(yielded);
+fn run(work: Work) {
+    let runtime = Arc::clone(work.place());
+    let more = runtime.enter(|| match work.slow_type() {
+        None => work.run(&runtime),
+        Some(slow) => {
+            let _watch = runtime.watch_handler(work.identity(), work.actor_type());
+            slow.account(|| work.run(&runtime))
         }
-        IS_BLOCKING_THREAD.set(false);
+    });
+    if let Some(more) = more {
+        runtime.schedule(more);
     }
 }

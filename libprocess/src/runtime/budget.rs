@@ -8,8 +8,6 @@ use std::task::{Context, Poll, Waker};
 
 use tokio::task::coop::{RestoreOnPending, poll_proceed, unconstrained};
 
-use super::worker;
-
 /// How many ready futures of this crate one poll may await. tokio's budget has the same size.
 const READY_FUTURES_MAX: u8 = 128;
 
@@ -39,18 +37,13 @@ pub(crate) fn with_budget<T>(poll: impl FnOnce() -> T) -> T {
     }
 }
 
-/// Restores the saved tokio budget, and saves it for the next poll. The thread of a custom scheduler has none.
+/// Restores the saved tokio budget, if the thread has one, and saves it for the next poll.
 #[inline]
 fn refill() {
-    if let Some(saved) = SAVED.take().map(ManuallyDrop::into_inner).or_else(first_budget) {
+    if let Some(saved) = SAVED.take().map(ManuallyDrop::into_inner) {
         drop(saved);
         SAVED.set(current_budget());
     }
-}
-
-#[cold]
-fn first_budget() -> Option<RestoreOnPending> {
-    worker::is_worker_thread().then(|| tokio::runtime::Handle::current().block_on(poll_fn(poll_proceed)))
 }
 
 /// Saves the current tokio budget for the actors that run on this thread, unless one is saved already. Call it at

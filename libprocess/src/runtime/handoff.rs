@@ -11,13 +11,20 @@ struct State<T, W> {
     wakers: Vec<W>,
     /// Whether the worker accepts offers: it is neither scheduled nor running work.
     available: bool,
+    is_running: bool,
     /// Whether work has been offered or taken since the monitor's last visit.
     progressed: bool,
 }
 
 impl<T, W> Handoff<T, W> {
     pub(super) fn new() -> Self {
-        Self(Mutex::new(State { work: None, wakers: Vec::new(), available: true, progressed: false }))
+        Self(Mutex::new(State {
+            work: None,
+            wakers: Vec::new(),
+            available: true,
+            is_running: false,
+            progressed: false,
+        }))
     }
 
     /// Stores work if the worker is available. The caller must then wake the worker.
@@ -42,7 +49,8 @@ impl<T, W> Handoff<T, W> {
     /// Takes the work to run. Without any, the worker becomes available.
     pub(super) fn begin_run(&self) -> Option<T> {
         let mut state = self.0.lock();
-        (state.available, state.progressed) = (state.work.is_none(), true);
+        (state.available, state.is_running, state.progressed) =
+            (state.work.is_none(), state.work.is_some(), true);
         state.work.take()
     }
 
@@ -54,7 +62,7 @@ impl<T, W> Handoff<T, W> {
     /// Ends a run, and moves its deferred wakers to the empty vector `wakers`.
     pub(super) fn end_run(&self, wakers: &mut Vec<W>) {
         let mut state = self.0.lock();
-        state.available = state.work.is_none();
+        (state.available, state.is_running) = (state.work.is_none(), false);
         std::mem::swap(&mut state.wakers, wakers);
     }
 
@@ -67,7 +75,9 @@ impl<T, W> Handoff<T, W> {
         (state.work.take(), std::mem::take(&mut state.wakers))
     }
 
-    pub(super) fn has_work(&self) -> bool {
-        self.0.lock().work.is_some()
+    /// Returns `true` from an accepted offer until the end of the run, or until the monitor has taken the work.
+    pub(super) fn is_busy(&self) -> bool {
+        let state = self.0.lock();
+        state.work.is_some() || state.is_running
     }
 }

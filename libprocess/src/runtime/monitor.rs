@@ -1,9 +1,9 @@
 //! The monitor thread, which detects slow handlers and maintains a coarse tick counter.
 
-pub(super) mod external;
+pub(super) mod activity;
 
 use std::collections::VecDeque;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering, fence};
 use std::sync::{Arc, OnceLock, Weak};
 use std::thread::Thread;
 use std::time::{Duration, Instant};
@@ -11,8 +11,9 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tracing::warn;
 
-use self::external::ExternalThread;
+use self::activity::{Activity, Observer, Stall};
 use super::pool::Pool;
+use super::slow_types::Cause;
 use super::tokio_worker::Registry;
 use super::worker::Worker;
 use super::{FUTURE, Runtime};
@@ -20,10 +21,12 @@ use crate::Upid;
 
 /// The length of a tick. Handler time is sampled: a run is charged for each tick that falls within it.
 pub(crate) const TICK: Duration = Duration::from_millis(10);
+/// How long after a tick the monitor checks whether the runs that it saw are still in progress.
+const SECOND_LOOK: Duration = Duration::from_micros(500);
 /// The monitor sleeps only after all workers have been asleep for this many consecutive ticks, because waking
 /// it costs more than most programs do between two ticks.
 const IDLE_TICKS: u32 = 3;
-/// A worker counts as stalled once its handler has run for this many ticks.
+/// A worker counts as stalled once it has computed for this many ticks, or has been asleep for one.
 const STALLED_TICKS: u32 = 20;
 /// A handler is logged as slow once it has run for this many ticks.
 const SLOW_TICKS: u32 = 500;
@@ -51,7 +54,8 @@ pub(super) struct Monitor {
     sleeps: AtomicBool,
     /// Used to find the actor that a slow handler belongs to.
     nodes: Mutex<Vec<Weak<dyn WatchedNode>>>,
-    external_threads: Mutex<Vec<(Weak<ExternalThread>, Samples)>>,
+    /// The threads that are not workers, until the monitor takes them over.
+    new_threads: Mutex<Vec<Weak<Activity>>>,
     pub(super) tokio_workers: Registry,
 }
 
@@ -63,47 +67,17 @@ impl Monitor {
         nodes.push(node);
     }
 
-    /// Monitors a thread that is not a worker, until that thread exits.
-    fn register_thread(&self) -> Arc<ExternalThread> {
-        let thread = Arc::new(ExternalThread::default());
-        self.external_threads.lock().push((Arc::downgrade(&thread), Samples::default()));
-        thread
-    }
-
-    /// Samples the non-worker threads and appends their slow handlers to `slow`. Returns `true` if any of
-    /// them has run a handler since the last sample.
-    fn check_external_threads(&self, slow: &mut Vec<usize>) -> bool {
-        let (mut runs_something, mut stalled) = (false, false);
-        self.external_threads.lock().retain_mut(|(thread, seen)| {
-            let Some(thread) = thread.upgrade() else { return false };
-            let running = thread.running.load(Ordering::Relaxed);
-            let runs = thread.runs.load(Ordering::Relaxed);
-            runs_something |= running != 0 || runs != seen.runs;
-            let ticks = seen.sample(runs, running);
-            stalled |= ticks.is_power_of_two();
-            if ticks == SLOW_TICKS {
-                slow.push(running);
-            }
-            true
-        });
-        if stalled {
-            // The stalled thread may be the one that last polled tokio's I/O driver. Spawning a task wakes
-            // another tokio thread.
-            self.nodes().iter().for_each(|node| drop(node.runtime().tokio.spawn(async {})));
-        }
-        runs_something
+    /// Monitors the current thread, which is not a worker, until it exits.
+    #[cold]
+    fn register_thread(&self) -> Arc<Activity> {
+        let activity = Arc::new(Activity::default());
+        activity.register_thread();
+        self.new_threads.lock().push(Arc::downgrade(&activity));
+        activity
     }
 
     fn nodes(&self) -> Vec<Arc<dyn WatchedNode>> {
         self.nodes.lock().iter().filter_map(Weak::upgrade).collect()
-    }
-
-    fn has_busy_external_thread(&self) -> bool {
-        let external_threads = self.external_threads.lock();
-        external_threads
-            .iter()
-            .filter_map(|(thread, _)| thread.upgrade())
-            .any(|thread| thread.running.load(Ordering::SeqCst) != 0)
     }
 
     /// Records the monitor's thread so that it can be woken.
@@ -122,51 +96,119 @@ impl Monitor {
     }
 }
 
-/// The main loop of the monitor thread. It owns the reserve workers and starts them when needed.
+/// The state of the monitor thread.
+struct Watcher {
+    pool: &'static Pool,
+    workers: Vec<Observer>,
+    other_threads: Vec<(Weak<Activity>, Observer)>,
+    /// The workers that have not been started.
+    reserve: VecDeque<Worker>,
+    /// The tick of the next attempt to start one, after a failure.
+    retry_at: u64,
+}
+
+/// The main loop of the monitor thread.
 pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
-    let mut reserve = VecDeque::from(reserve);
-    let mut seen: Vec<Samples> = pool.workers.iter().map(|_| Samples::default()).collect();
-    let mut idle = 0;
-    let mut retry_at = 0;
-    let mut slow = Vec::new();
-    let began = Instant::now();
+    let workers = pool.workers.iter().map(|_| Observer::default()).collect();
+    let mut watcher =
+        Watcher { pool, workers, other_threads: Vec::new(), reserve: reserve.into(), retry_at: 0 };
+    let (began, mut idle) = (Instant::now(), 0);
     loop {
         std::thread::sleep(until_tick(began.elapsed()));
         TICKS.fetch_add(1, Ordering::Relaxed);
-        let mut stalled = 0;
-        for (worker, seen) in pool.workers.iter().zip(&mut seen) {
-            let running = worker.running.load(Ordering::Relaxed);
-            let ticks = seen.sample(worker.runs.load(Ordering::Relaxed), running);
-            if ticks == 0 {
-                continue;
-            }
-            stalled += usize::from(ticks >= STALLED_TICKS);
+        let has_run = watcher.look();
+        if watcher.observers().any(Observer::saw_a_run) {
+            std::thread::sleep(SECOND_LOOK);
+            watcher.relieve_workers();
+            watcher.relieve_other_threads();
+        }
+        pool.monitor.tokio_workers.rescue();
+        idle = if has_run || pool.idle.any_awake() { 0 } else { idle + 1 };
+        if idle >= IDLE_TICKS {
+            watcher.sleep();
+            idle = 0;
+        }
+    }
+}
+
+impl Watcher {
+    fn observers(&self) -> impl Iterator<Item = &Observer> {
+        self.workers.iter().chain(self.other_threads.iter().map(|(_, observer)| observer))
+    }
+
+    /// Looks at every thread. Returns `true` if any has run something since the last look.
+    fn look(&mut self) -> bool {
+        let mut has_run = false;
+        for (worker, observer) in self.pool.workers.iter().zip(&mut self.workers) {
+            has_run |= observer.look(&worker.activity);
+        }
+        self.adopt_threads();
+        self.other_threads.retain_mut(|(thread, observer)| {
+            thread.upgrade().inspect(|activity| has_run |= observer.look(activity)).is_some()
+        });
+        has_run
+    }
+
+    fn adopt_threads(&mut self) {
+        let new = std::mem::take(&mut *self.pool.monitor.new_threads.lock());
+        self.other_threads.extend(new.into_iter().map(|thread| (thread, Observer::default())));
+    }
+
+    /// Passes the queues of slow workers to others, and starts another worker if all are stalled.
+    fn relieve_workers(&mut self) {
+        let (pool, mut stalled) = (self.pool, 0);
+        for (worker, observer) in pool.workers.iter().zip(&self.workers) {
+            let Some(stall) = observer.look_again(&worker.activity) else { continue };
+            let is_stalled = stall.ticks >= if stall.cause == Cause::Blocks { 1 } else { STALLED_TICKS };
+            stalled += usize::from(is_stalled);
             if let Some(work) = worker.next.steal() {
                 pool.inject(work);
-            } else if ticks >= STALLED_TICKS {
+            }
+            if is_stalled {
                 pool.inject_queue_of(worker);
             } else if !worker.stealer.is_empty() {
                 pool.wake_one();
             }
-            if ticks == SLOW_TICKS {
-                slow.push(running);
-            }
+            report(pool, &stall);
         }
         if stalled == pool.idle.workers()
             && pool.has_work()
-            && ticks() >= retry_at
-            && !pool.start_reserve_worker(&mut reserve)
+            && ticks() >= self.retry_at
+            && !pool.start_reserve_worker(&mut self.reserve)
         {
-            retry_at = ticks() + RETRY_TICKS;
+            self.retry_at = ticks() + RETRY_TICKS;
         }
-        let external_busy = pool.monitor.check_external_threads(&mut slow);
-        pool.monitor.tokio_workers.rescue();
-        slow.drain(..).for_each(|running| report(pool, running));
-        idle = if external_busy || pool.idle.any_awake() { 0 } else { idle + 1 };
-        if idle >= IDLE_TICKS {
-            sleep(pool);
-            idle = 0;
+    }
+
+    fn relieve_other_threads(&self) {
+        let mut wakes_tokio = false;
+        for (thread, observer) in &self.other_threads {
+            let Some(stall) = thread.upgrade().and_then(|thread| observer.look_again(&thread)) else {
+                continue;
+            };
+            wakes_tokio |= (stall.ticks + 1).is_power_of_two();
+            report(self.pool, &stall);
         }
+        if wakes_tokio {
+            // The stalled thread may be the one that last polled tokio's sockets and timers. Spawning a task wakes
+            // another tokio thread.
+            self.pool.monitor.nodes().iter().for_each(|node| drop(node.runtime().tokio.spawn(async {})));
+        }
+    }
+
+    fn sleep(&mut self) {
+        let monitor = &self.pool.monitor;
+        monitor.sleeps.store(true, Ordering::SeqCst);
+        fence(Ordering::SeqCst);
+        self.adopt_threads();
+        let mut other_threads = self.other_threads.iter().filter_map(|(thread, _)| thread.upgrade());
+        let is_busy = self.pool.idle.any_awake()
+            || monitor.tokio_workers.is_busy()
+            || other_threads.any(|thread| thread.is_running());
+        while !is_busy && monitor.sleeps.load(Ordering::SeqCst) {
+            std::thread::park();
+        }
+        monitor.sleeps.store(false, Ordering::SeqCst);
     }
 }
 
@@ -176,40 +218,16 @@ fn until_tick(since_first: Duration) -> Duration {
     TICK - Duration::from_nanos((since_first.as_nanos() % TICK.as_nanos()) as u64)
 }
 
-fn report(pool: &Pool, running: usize) {
+/// Logs a run when it reaches [`SLOW_TICKS`].
+fn report(pool: &Pool, stall: &Stall) {
+    if stall.ticks != SLOW_TICKS {
+        return;
+    }
     let took = TICK * SLOW_TICKS;
-    let process = pool.monitor.nodes().iter().find_map(|node| node.upid_of(running));
+    let process = pool.monitor.nodes().iter().find_map(|node| node.upid_of(stall.identity));
     match process {
         Some(process) => warn!(%process, ?took, "slow handler is blocking a thread"),
-        None if running == FUTURE => warn!(?took, "background future is blocking a thread"),
+        None if stall.identity == FUTURE => warn!(?took, "background future is blocking a thread"),
         None => warn!(?took, "slow handler of a terminated process is blocking a thread"),
-    }
-}
-
-fn sleep(pool: &Pool) {
-    pool.monitor.sleeps.store(true, Ordering::SeqCst);
-    while pool.monitor.sleeps.load(Ordering::SeqCst)
-        && !pool.idle.any_awake()
-        && !pool.monitor.tokio_workers.has_work()
-        && !pool.monitor.has_busy_external_thread()
-    {
-        std::thread::park();
-    }
-    pool.monitor.sleeps.store(false, Ordering::SeqCst);
-}
-
-#[derive(Default)]
-struct Samples {
-    runs: u64,
-    running: usize,
-    ticks: u32,
-}
-
-impl Samples {
-    /// Records a sample and returns the number of whole ticks that the current run has lasted.
-    fn sample(&mut self, runs: u64, running: usize) -> u32 {
-        let goes_on = running != 0 && self.runs == runs && self.running == running;
-        *self = Self { runs, running, ticks: if goes_on { self.ticks + 1 } else { 0 } };
-        self.ticks
     }
 }

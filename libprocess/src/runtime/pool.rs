@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::ffi::OsStr;
 use std::io;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::Thread;
 
 use crossbeam_deque::{Injector, Steal, Stealer};
@@ -16,6 +16,7 @@ use tracing::warn;
 
 use super::idle::Idle;
 use super::monitor::Monitor;
+use super::monitor::activity::Activity;
 use super::worker::Worker;
 use super::{Work, monitor};
 use crate::mailbox::slot;
@@ -46,10 +47,7 @@ pub(super) struct Remote {
     pub(super) next: slot::Stealer<Work>,
     thread: OnceLock<Thread>,
     woken: AtomicBool,
-    /// The number of runs that the worker has started.
-    pub(super) runs: AtomicU64,
-    /// The identity of the actor or future that it is running, or 0.
-    pub(super) running: AtomicUsize,
+    pub(super) activity: Activity,
 }
 
 static POOL: OnceLock<&'static Pool> = OnceLock::new();
@@ -145,8 +143,7 @@ impl Pool {
                 next: thief,
                 thread: OnceLock::new(),
                 woken: AtomicBool::new(false),
-                runs: AtomicU64::new(0),
-                running: AtomicUsize::new(0),
+                activity: Activity::default(),
             });
             workers.push(Worker::new(index, queue, owner));
         }
@@ -271,6 +268,7 @@ impl Remote {
     /// Records the current thread as this worker's. The worker must call this before it first sleeps.
     pub(super) fn register_thread(&self) {
         let _ = self.thread.set(std::thread::current());
+        self.activity.register_thread();
     }
 
     /// Parks until this worker is woken.

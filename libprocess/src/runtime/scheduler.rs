@@ -73,13 +73,19 @@ pub struct Runnable(pub(super) Work);
 
 impl Runnable {
     /// Lets the actor handle a limited number of events, or polls the future. If work remains, it is passed
-    /// to the scheduler again.
+    /// to the scheduler again. Called outside tokio, it enforces the rule for [blocking](crate::runtime#blocking).
     pub fn run(self) {
         let runtime = Arc::clone(self.0.place());
-        let _entered = runtime.tokio.enter();
-        if let Some(more) = self.0.run(&runtime) {
-            runtime.schedule(more);
-        }
+        let run = || {
+            let _entered = runtime.tokio.enter();
+            self.0.run(&runtime).map(|more| runtime.schedule(more))
+        };
+        // A thread cannot enter a second context.
+        if tokio::runtime::Handle::try_current().is_ok() {
+            run()
+        } else {
+            runtime.enter(run)
+        };
     }
 }
 

@@ -147,18 +147,15 @@ impl Drop for Entry {
 fn schedule(runnable: async_task::Runnable<Arc<Runtime>>) {
     match &runnable.metadata().queue {
         Queue::Pool(pool) => worker::schedule(pool, Work::from(runnable)),
-        Queue::Custom(scheduler) => {
-            let scheduler = Arc::clone(scheduler);
-            scheduler.schedule(super::Runnable(Work::from(runnable)));
-        }
+        _ => Arc::clone(runnable.metadata()).schedule(Work::from(runnable)),
     }
 }
 
 /// Polls a background task. A panic terminates only that task.
 pub(super) fn run(runnable: async_task::Runnable<Arc<Runtime>>, runtime: &Runtime) {
     if let Err(panic) = panic::catch(|| runnable.run()) {
-        let text = panic.text();
+        let text = super::report_of(panic.text());
         error!("background future panicked: {text}");
-        runtime.panicked(None, text);
+        runtime.panicked(None, &text);
     }
 }

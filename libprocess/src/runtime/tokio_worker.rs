@@ -6,7 +6,7 @@
 use std::cell::{Cell, RefCell};
 use std::future::poll_fn;
 use std::pin::pin;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::task::{Poll, Waker};
 use std::time::{Duration, Instant};
@@ -15,25 +15,21 @@ use parking_lot::Mutex;
 use tokio::runtime::{Handle, Id};
 
 use super::handoff::Handoff;
-use super::monitor::external::Watch;
+use super::monitor::activity::Watch;
 use super::pool::Pool;
-use super::{Runtime, TICK, Work, budget, ticks};
+use super::{Runtime, Work, budget};
 use crate::panic;
 
 /// How long a worker keeps running the actors that wake each other.
 const BUDGET: Duration = Duration::from_micros(100);
-/// A worker that holds its thread for this long takes no work for [`PAUSE_FACTOR`] times as long.
-const SLOW: Duration = Duration::from_millis(1);
-/// Reading the clock twice costs a sixth of an ask, so a worker whose turns are fast times only one poll in this many.
-const POLLS_PER_TIMING: u32 = 8;
-const PAUSE_FACTOR: u32 = 10;
-const PAUSE_MAX: Duration = Duration::from_secs(5);
 
 thread_local! {
     /// The number that selects this thread's worker, once the thread has been seen in a tokio task.
     static THREAD_NUMBER: Cell<Option<usize>> = const { Cell::new(None) };
-    /// The worker that this thread is polling.
+    /// The worker that this thread has polled last. It stays here, to avoid writes to its reference count.
     static CURRENT: RefCell<Option<Arc<TokioWorker>>> = const { RefCell::new(None) };
+    /// Whether this thread is polling that worker now.
+    static POLLING: Cell<bool> = const { Cell::new(false) };
     /// Whether that worker is running an actor.
     static RUNNING: Cell<bool> = const { Cell::new(false) };
     /// Whether that worker has given itself more work.
@@ -80,8 +76,6 @@ struct TokioWorker {
     tokio: Id,
     handoff: Handoff<Work, Waker>,
     task: OnceLock<Waker>,
-    /// The tick before which the worker takes no work.
-    paused_until: AtomicU64,
 }
 
 impl TokioWorkers {
@@ -94,12 +88,14 @@ impl TokioWorkers {
 
     fn try_schedule(&self, work: Work) -> Result<(), Work> {
         let Some(number) = thread_number() else { return Err(work) };
-        if let Ok(Some(current)) = CURRENT.try_with(|current| current.borrow().clone()) {
-            return if current.tokio == self.tokio { current.chain(work) } else { Err(work) };
+        if POLLING.get() {
+            return CURRENT.with_borrow(|current| match current {
+                Some(current) if current.tokio == self.tokio => current.chain(work),
+                _ => Err(work),
+            });
         }
         let worker = &self.workers[number % self.workers.len()];
-        let task = worker.task.get().filter(|_| worker.paused_until.load(Ordering::Relaxed) <= ticks());
-        let Some(task) = task else { return Err(work) };
+        let Some(task) = worker.task.get() else { return Err(work) };
         worker.handoff.offer(work)?;
         task.wake_by_ref();
         // The monitor takes the work if the caller blocks its thread or the runtime has shut down.
@@ -121,29 +117,23 @@ struct WorkerTask {
     wakers: Vec<Waker>,
     /// The runtime of the last actor, kept to avoid contention on its reference count.
     runtime: Option<Arc<Runtime>>,
-    /// The number of polls before the next one that is timed.
-    untimed_polls: u32,
 }
 
 impl WorkerTask {
     fn poll(&mut self, task: &Waker) -> Poll<()> {
         self.worker.task.get_or_init(|| task.clone());
-        CURRENT.set(Some(Arc::clone(&self.worker)));
-        let mut began = (self.untimed_polls == 0).then(Instant::now);
-        self.untimed_polls = self.untimed_polls.checked_sub(1).unwrap_or(POLLS_PER_TIMING - 1);
-        let (first_tick, mut took) = (ticks(), Duration::ZERO);
+        if !CURRENT.with_borrow(|current| current.as_ref().is_some_and(|it| Arc::ptr_eq(it, &self.worker))) {
+            CURRENT.set(Some(Arc::clone(&self.worker)));
+        }
+        POLLING.set(true);
+        // Reading the clock costs a sixth of an ask, so the budget begins with the second turn.
+        let mut began: Option<Instant> = None;
         while let Some(work) = self.worker.handoff.begin_run() {
-            if took > BUDGET {
+            if work.slow_type().is_some() || began.is_some_and(|began| began.elapsed() > BUDGET) {
                 self.all.pool.inject(work);
                 continue;
             }
             self.run(work);
-            // The ticks reveal a long turn in any poll.
-            let whole_ticks = u32::try_from((ticks() - first_tick).saturating_sub(1)).unwrap_or(u32::MAX);
-            took = began.map_or(TICK * whole_ticks, |began| began.elapsed());
-            if took > SLOW {
-                self.pause(took);
-            }
             self.worker.handoff.end_run(&mut self.wakers);
             self.wakers.drain(..).for_each(wake);
             if !CHAINED.take() {
@@ -151,21 +141,15 @@ impl WorkerTask {
             }
             began.get_or_insert_with(Instant::now);
         }
-        CURRENT.set(None);
+        POLLING.set(false);
         Poll::Pending
-    }
-
-    /// Leaves the work to the pool for a while, after a slow turn.
-    fn pause(&mut self, took: Duration) {
-        let pause = (took * PAUSE_FACTOR).min(PAUSE_MAX).div_duration_f32(TICK) as u64;
-        self.worker.paused_until.store(ticks() + pause, Ordering::Relaxed);
-        self.untimed_polls = 0;
     }
 
     fn run(&mut self, work: Work) {
         self.runtime.take_if(|runtime| !Arc::ptr_eq(runtime, work.place()));
         let runtime = self.runtime.get_or_insert_with(|| Arc::clone(work.place()));
-        let _watch = Watch::begin(&self.all.pool.monitor, work.identity());
+        // The monitor stays awake while the handoff is busy.
+        let _watch = Watch::begin(&self.all.pool.monitor, work.identity(), work.actor_type());
         RUNNING.set(true);
         // Actors catch their own panics. If one escapes anyway, keep the task alive.
         let more = panic::catch(|| work.run(runtime));
@@ -199,20 +183,11 @@ impl Registry {
         if let Some(workers) = known.iter().filter_map(Weak::upgrade).find(|workers| workers.tokio == tokio) {
             return Some(workers);
         }
-        let worker = |_| {
-            let (handoff, task, paused_until) = (Handoff::new(), OnceLock::new(), AtomicU64::new(0));
-            Arc::new(TokioWorker { tokio, handoff, task, paused_until })
-        };
+        let worker = |_| Arc::new(TokioWorker { tokio, handoff: Handoff::new(), task: OnceLock::new() });
         let all = Arc::new(TokioWorkers { tokio, pool, workers: (1..threads).map(worker).collect() });
         known.push(Arc::downgrade(&all));
         for worker in all.workers.iter().cloned() {
-            let mut task = WorkerTask {
-                all: Arc::clone(&all),
-                worker,
-                wakers: Vec::new(),
-                runtime: None,
-                untimed_polls: 0,
-            };
+            let mut task = WorkerTask { all: Arc::clone(&all), worker, wakers: Vec::new(), runtime: None };
             handle.spawn(poll_fn(move |cx| {
                 budget::save();
                 // As on the pool, synchronous handlers have no budget.
@@ -239,8 +214,8 @@ impl Registry {
         }
     }
 
-    pub(super) fn has_work(&self) -> bool {
-        self.all().iter().any(|all| all.workers.iter().any(|worker| worker.handoff.has_work()))
+    pub(super) fn is_busy(&self) -> bool {
+        self.all().iter().any(|all| all.workers.iter().any(|worker| worker.handoff.is_busy()))
     }
 }
 

@@ -2,14 +2,13 @@
 
 use std::cell::Cell;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tracing::error;
 
 use super::monitor::ticks;
 use super::pool::{Pool, Remote};
-use super::{FUTURE, Work};
+use super::{FUTURE, Runtime, Work};
 use crate::mailbox::slot;
 use crate::panic;
 
@@ -51,7 +50,7 @@ thread_local! {
 
 /// Returns `true` if this thread is a worker.
 #[inline]
-pub(super) fn is_worker_thread() -> bool {
+pub(crate) fn is_worker_thread() -> bool {
     WORKER.get().is_some()
 }
 
@@ -104,7 +103,7 @@ impl Worker {
         remote.register_thread();
         // Everything that runs here catches its own panics. If one escapes anyway, keep the thread alive.
         while let Err(panic) = panic::catch(|| worker.work(pool, remote)) {
-            remote.running.store(0, Ordering::Relaxed);
+            remote.activity.end();
             let _ = panic::catch(|| error!(panic = panic.text(), "worker thread panicked; continuing"));
         }
     }
@@ -113,7 +112,8 @@ impl Worker {
         let mut found = None;
         loop {
             let work = found.take().unwrap_or_else(|| self.find(pool, remote));
-            found = self.run_in_runtime(pool, remote, work);
+            let runtime = Arc::clone(work.place());
+            found = runtime.enter(|| self.run_in_runtime(pool, remote, &runtime, work));
         }
     }
 
@@ -140,18 +140,23 @@ impl Worker {
 
     /// Runs entries for as long as they belong to the same runtime. Returns the first entry of a different
     /// runtime, if any.
-    fn run_in_runtime(&self, pool: &Pool, remote: &Remote, first: Work) -> Option<Work> {
-        let runtime = Arc::clone(first.place());
-        let _entered = runtime.tokio.enter();
+    fn run_in_runtime(
+        &self,
+        pool: &Pool,
+        remote: &Remote,
+        runtime: &Arc<Runtime>,
+        first: Work,
+    ) -> Option<Work> {
         let mut work = first;
         loop {
             self.added.set(0);
             self.wakes_at.set(0);
-            remote.running.store(work.identity(), Ordering::Relaxed);
-            let runs = remote.runs.load(Ordering::Relaxed) + 1;
-            remote.runs.store(runs, Ordering::Relaxed);
-            let more = work.run(&runtime);
-            remote.running.store(0, Ordering::Relaxed);
+            let runs = remote.activity.begin(work.identity(), work.actor_type());
+            let more = match work.slow_type() {
+                None => work.run(runtime),
+                Some(slow) => runtime.run_slow(slow, work),
+            };
+            remote.activity.end();
             if self.added.get() > 1 && !self.queue.is_empty() {
                 // The worker that was woken for the first entry may have gone back to sleep.
                 pool.wake_one();
@@ -160,7 +165,7 @@ impl Worker {
                 self.enqueue_last(pool, more);
             }
             match self.next_ready(pool, remote, runs) {
-                Some(next) if Arc::ptr_eq(next.place(), &runtime) => work = next,
+                Some(next) if Arc::ptr_eq(next.place(), runtime) => work = next,
                 other => return other,
             }
         }
@@ -198,10 +203,9 @@ impl Worker {
     #[cold]
     fn free_terminated(&self, remote: &Remote) {
         let Some(cleanup) = self.cleanup.take() else { return };
-        remote.running.store(FUTURE, Ordering::Relaxed);
-        remote.runs.store(remote.runs.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
+        remote.activity.begin(FUTURE, None);
         cleanup();
-        remote.running.store(0, Ordering::Relaxed);
+        remote.activity.end();
     }
 
     /// Searches or sleeps until there is work. The worker's own queue is empty.

@@ -1,6 +1,7 @@
 //! Async handlers, owned tasks, supervision, keyed actors, pools, timeouts, shutdown and delivery.
 
 mod added_children;
+mod blocking;
 mod delivery;
 mod handlers;
 mod keyed_shutdown;
@@ -21,7 +22,7 @@ mod with_tokio;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use libprocess::{Clock, Context, Failure, Node, Process, Time};
+use libprocess::{Clock, Context, Failure, Node, Pid, Process, Time};
 
 pub(crate) const SECOND: Duration = Duration::from_secs(1);
 

@@ -48,7 +48,7 @@ impl Node {
     /// Sends a request and waits for its reply or the loss of the connection.
     pub(super) async fn ask_encoded(&self, to: &Upid, request: EncodedRequest) -> Outcome {
         let (number, (promise, reply)) = (self.next_number(), Promise::pair());
-        let is_virtual = self.clock().tracks() || self.runtime().is_own();
+        let is_virtual = self.clock().is_test_clock() || self.runtime().is_own();
         let circumstances = is_virtual.then(|| (self.now().as_nanos(), to, &request.name, &request.payload));
         let token = self.remote().tokens.ask_token(number, circumstances);
         self.remote().outgoing.0.lock().insert(number, PendingAsk { to: to.clone(), token, promise });

@@ -23,8 +23,8 @@ fn in_task<F: Future<Output = ()> + Send>(
 }
 
 #[test]
-fn actors_stay_on_the_pool_by_default_and_in_a_single_threaded_runtime() {
-    for (threads, builder) in [(2, Node::builder()), (1, Node::builder().run_on_caller_thread())] {
+fn actors_stay_on_the_pool_of_a_dedicated_node_and_of_a_single_threaded_runtime() {
+    for (threads, builder) in [(2, Node::builder().dedicated_workers()), (1, Node::builder())] {
         in_task(threads, builder, |pid| async move {
             for _ in 0..100 {
                 assert_eq!(pid.ask(|_, _| is_running()).await, Ok(false));
@@ -33,21 +33,21 @@ fn actors_stay_on_the_pool_by_default_and_in_a_single_threaded_runtime() {
     }
 }
 
-struct Quick;
+struct Synchronous;
 
-impl Process for Quick {
-    const RUN_ON_CALLER_THREAD: bool = true;
+impl Process for Synchronous {
+    const RUN_ON_CALLER_THREAD: bool = false;
 }
 
 #[test]
-fn opt_in_of_a_type_does_not_extend_to_the_actors_that_it_asks() {
-    in_task(2, Node::builder(), |other| async move {
-        let quick = other.node().spawn(Quick);
+fn type_that_opts_out_stays_off_the_thread_of_an_actor_that_asks_it() {
+    in_task(2, Node::builder(), |pid| async move {
+        let other = pid.node().spawn(Synchronous);
         let mut asks_from_tokio = 0;
         while asks_from_tokio < 100 {
             let other = other.clone();
             let (on_tokio, asked) =
-                quick.ask(move |_, _| (is_running(), other.ask(|_, _| is_running()))).await.unwrap();
+                pid.ask(move |_, _| (is_running(), other.ask(|_, _| is_running()))).await.unwrap();
             assert_eq!(asked.await, Ok(false));
             asks_from_tokio += u32::from(on_tokio);
         }
@@ -56,10 +56,14 @@ fn opt_in_of_a_type_does_not_extend_to_the_actors_that_it_asks() {
 
 #[test]
 fn handler_that_blocks_a_tokio_thread_stalls_neither_replies_nor_sockets() {
-    in_task(2, Node::builder().run_on_caller_thread(), |pid| async move {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    struct Blocker;
+    impl Process for Blocker {}
+
+    in_task(2, Node::builder(), |pid| async move {
+        let (pid, listener) = (pid.node().spawn(Blocker), TcpListener::bind("127.0.0.1:0").await.unwrap());
         let mut was_on_tokio = false;
         while !was_on_tokio {
+            while !pid.ask(|_, _| is_running()).await.unwrap() {}
             let (release, held) = mpsc::channel::<()>();
             let first = pid.ask(|_, _| ());
             let blocked = pid.ask(move |_, _| held.recv().is_err() && is_running());
@@ -75,7 +79,7 @@ fn handler_that_blocks_a_tokio_thread_stalls_neither_replies_nor_sockets() {
 
 #[test]
 fn caller_that_blocks_its_thread_still_gets_replies() {
-    in_task(2, Node::builder().run_on_caller_thread(), |pid| async move {
+    in_task(2, Node::builder(), |pid| async move {
         while !pid.ask(|_, _| is_running()).await.unwrap() {}
         for number in 0..100 {
             assert_eq!(futures::executor::block_on(pid.ask(move |_, _| number)), Ok(number));
@@ -85,7 +89,7 @@ fn caller_that_blocks_its_thread_still_gets_replies() {
 
 #[test]
 fn async_handlers_are_exclusive_across_all_kinds_of_thread() {
-    in_task(3, Node::builder().run_on_caller_thread(), |pid| async move {
+    in_task(3, Node::builder(), |pid| async move {
         let other = pid.node().spawn(Counter(0));
         let mut clients = tokio::task::JoinSet::new();
         for _ in 0..1000 {
