@@ -2,12 +2,11 @@
 //!
 //! An actor is a struct that implements [`Process`]; this API uses "process" to mean an actor, not an
 //! operating system process. Each actor has a mailbox and handles one event at a time with exclusive access
-//! to its state. An event can be a closure sent with [`tell`](Pid::tell) or [`ask`](Pid::ask), a protobuf
-//! message from a remote actor, an HTTP request to one of its routes, a timer, or the exit of a
-//! [linked](Context::link) actor.
+//! to its state. An event can be a closure sent with [`tell`](Pid::tell) or [`ask`](Pid::ask), a request from
+//! another machine, a timer, or the exit of a [monitored](Context::monitor) actor.
 //!
 //! Actors run on a [`Node`], which provides an address, a clock, an HTTP server and metrics. A [`Upid`]
-//! (`id@ip:port`) addresses an actor from any machine, and the wire format is compatible with C++ libprocess.
+//! (`id@ip:port`) addresses an actor from any machine.
 //!
 //! # Example
 //!
@@ -54,12 +53,12 @@
 //! * **Synchronization:** [`sync`] has asynchronous queues, locks, sequences and rate limiters.
 //! * **Child processes:** [`subprocess`] runs external programs.
 //! * **Durable storage:** [`disk`] has crash-safe file operations that a test can simulate.
-//! * **Remote actors:** [`Context::link`] and [`remote`] cover other nodes, typed remote asks, fault injection
-//!   and custom networks.
-//! * **HTTP:** [`http`] has requests, responses, streaming and a client.
+//! * **Remote actors:** [`remote`] has typed asks between nodes, fault injection and custom networks.
+//! * **HTTP:** [`Node::mount`] serves an axum router on the node's port. [`http`] has a client and streaming bodies.
 //! * **TLS:** [`tls`] configures certificates and keys for nodes and clients.
 //! * **Metrics:** [`metrics`] has the counters, gauges and timers served at `/metrics/snapshot`.
 //! * **Distributed tracing:** [`trace`] follows messages across actors and machines.
+//! * **C++ libprocess and Mesos:** [`interop`] lists what only their peers need.
 //!
 //! # Features
 //!
@@ -112,6 +111,7 @@ pub mod guide;
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 pub mod http;
+pub mod interop;
 pub mod keyed;
 #[cfg(feature = "http")]
 mod logging;
@@ -163,9 +163,11 @@ pub use exit::Exit;
 pub use future::{CancelOnDrop, Failure, Future, FutureError, FutureState, Promise};
 pub use future::{await_all, collect, repeat, select};
 pub use group::Group;
-pub use libprocess_stout::{Time, WireMessage};
+pub use libprocess_stout::Time;
+#[doc(hidden)] // Documented in `interop`.
+pub use libprocess_stout::WireMessage;
 #[cfg(feature = "http")]
-#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
+#[doc(hidden)] // Documented in `interop`.
 pub use logging::Logging;
 pub use node::{ActorFailure, DeadLetter, DeadLetterReason, Node, NodeBuilder, SpawnError};
 pub use pid::{Pid, WeakPid, repeat_on};

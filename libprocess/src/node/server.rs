@@ -21,7 +21,7 @@ use tokio::sync::watch;
 use super::{Node, NodeBuilder};
 use crate::builtin;
 use crate::http::AccessPolicy;
-use crate::http::{Authenticator, Limits};
+use crate::http::Limits;
 use crate::routes::Routes;
 use crate::tls::Tls;
 
@@ -179,55 +179,8 @@ impl Node {
     }
 }
 
+/// The HTTP server.
 impl NodeBuilder {
-    /// Sets the process that handles requests whose path names no process. For example, with `master`,
-    /// `/state` is served as `/master/state`. While that process is not running, such requests receive a 503
-    /// response.
-    pub fn delegate(mut self, id: impl Into<String>) -> Self {
-        self.server.delegate = Some(id.into());
-        self
-    }
-
-    /// Sets the authenticator for all routes in a realm. Unlike [`Node::set_authenticator`], it is in effect
-    /// from the very first request.
-    pub fn authenticator(self, realm: impl Into<String>, authenticator: Arc<dyn Authenticator>) -> Self {
-        self.server.realms.set(realm.into(), authenticator);
-        self
-    }
-
-    /// Sets the authentication realm of the read-only built-in endpoints (`/metrics`, `/metrics/snapshot`,
-    /// `/__processes__`). `/help` never requires authentication.
-    pub fn pages_realm(mut self, realm: impl Into<String>) -> Self {
-        self.server.realms.pages = Some(realm.into());
-        self
-    }
-
-    /// Sets the authentication realm of the built-in endpoints that change state, namely
-    /// [`/logging/toggle`](crate::Logging). The default is the realm of the [read-only
-    /// endpoints](NodeBuilder::pages_realm).
-    pub fn settings_realm(mut self, realm: impl Into<String>) -> Self {
-        self.server.realms.settings = Some(realm.into());
-        self
-    }
-
-    /// Disables the endpoints at these paths, such as `/files/browse`, so that every client receives a 403
-    /// response.
-    ///
-    /// A path disables one endpoint, not the endpoints below it. Requests that reach the endpoint by another
-    /// path (through the [delegate](NodeBuilder::delegate), or a longer path that no other route matches) are
-    /// also rejected. Messages between processes are not affected.
-    ///
-    /// ```
-    /// # tokio::runtime::Runtime::new().unwrap().block_on(async {
-    /// let node = libprocess::Node::builder().disable_endpoints(["/metrics/snapshot"]).start().await?;
-    /// # node.shutdown().await;
-    /// # std::io::Result::Ok(()) }).unwrap();
-    /// ```
-    pub fn disable_endpoints<S: AsRef<str>>(mut self, paths: impl IntoIterator<Item = S>) -> Self {
-        paths.into_iter().for_each(|path| self.server.firewall.disable(path.as_ref()));
-        self
-    }
-
     /// Sets the limits of the HTTP server.
     pub fn limits(mut self, limits: Limits) -> Self {
         self.server.limits = limits;

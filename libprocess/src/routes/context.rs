@@ -7,7 +7,8 @@ use crate::http::{Reply, Request, Response, Route};
 use crate::pid::AnyProcess;
 use crate::{Context, Process, trace};
 
-/// HTTP routes. Requires the `http` feature.
+/// HTTP routes under the actor's id, as in C++ libprocess. To serve an axum router instead,
+/// [mount](crate::Node::mount) it.
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 impl<P: Process> Context<P> {
     /// Adds an HTTP route whose handler runs on the actor. It serves `/<process id>/<path>` and any path
@@ -31,35 +32,6 @@ impl<P: Process> Context<P> {
         handler: impl Fn(Request) -> R + Send + Sync + 'static,
     ) {
         self.serve_with(Route::new(path).help(help), handler);
-    }
-
-    /// Adds an HTTP route like [`Context::route`], in an authentication realm. If the node has an
-    /// [`Authenticator`](crate::http::Authenticator) for the realm, the handler only receives authenticated
-    /// requests, and [`Request::principal`] identifies the client.
-    ///
-    /// ```
-    /// use libprocess::http::Response;
-    /// use libprocess::{Context, Process};
-    ///
-    /// struct Printer;
-    ///
-    /// impl Process for Printer {
-    ///     fn initialize(&mut self, cx: &mut Context<Self>) {
-    ///         cx.route_in("printers", "whoami", "Returns the principal.", |_printer, _cx, request| {
-    ///             let principal = request.principal.map(|principal| principal.to_string());
-    ///             Response::text(principal.unwrap_or_else(|| "anonymous".to_owned()))
-    ///         });
-    ///     }
-    /// }
-    /// ```
-    pub fn route_in<R: Into<Reply>>(
-        &mut self,
-        realm: &str,
-        path: &str,
-        help: &'static str,
-        handler: impl Fn(&mut P, &mut Context<P>, Request) -> R + Send + Sync + 'static,
-    ) {
-        self.route_with(Route::new(path).help(help).realm(realm), handler);
     }
 
     /// Adds a [`Route`] whose handler runs on the actor. Requests are handled in arrival order.

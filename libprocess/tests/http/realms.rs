@@ -30,7 +30,8 @@ struct Desk {
 impl Process for Desk {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         for realm in ["staff", "slow", "quick"] {
-            cx.route_in(realm, realm, "Returns the principal.", move |desk, _cx, request: Request| {
+            let route = Route::new(realm).help("Returns the principal.").realm(realm);
+            cx.route_with(route, move |desk, _cx, request: Request| {
                 desk.seen.lock().unwrap().push(realm.to_owned());
                 Response::text(request.principal.map_or("nobody".to_owned(), |who| who.to_string()))
             });
@@ -301,7 +302,7 @@ struct Feed(Vec<libprocess::http::Writer>);
 
 impl Process for Feed {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.route_in("staff", "events", "Streams events.", |feed, _cx, _request: Request| {
+        cx.route_with(Route::new("events").realm("staff"), |feed, _cx, _request: Request| {
             let (writer, reader) = pipe(1024);
             assert!(writer.write("first"));
             feed.0.push(writer);

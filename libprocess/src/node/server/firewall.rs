@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 
+use crate::NodeBuilder;
 use crate::http::Request;
 use crate::routes::Endpoint;
 
@@ -12,7 +13,7 @@ pub(super) struct Firewall {
 }
 
 impl Firewall {
-    pub(super) fn disable(&mut self, path: &str) {
+    fn disable(&mut self, path: &str) {
         self.disabled.insert(canonical(path));
     }
 
@@ -25,6 +26,28 @@ impl Firewall {
     pub(super) fn refuses_endpoint(&self, process: &str, endpoint: &Endpoint) -> bool {
         !self.disabled.is_empty()
             && self.disabled.contains(&canonical(&format!("/{process}/{}", endpoint.route.path)))
+    }
+}
+
+/// The firewall, for [Mesos](crate::interop).
+#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
+impl NodeBuilder {
+    /// Disables the endpoints at these paths, such as `/files/browse`, so that every client receives a 403
+    /// response.
+    ///
+    /// A path disables one endpoint, not the endpoints below it. Requests that reach the endpoint by another
+    /// path (through the [delegate](NodeBuilder::delegate), or a longer path that no other route matches) are
+    /// also rejected. Messages between processes are not affected.
+    ///
+    /// ```
+    /// # tokio::runtime::Runtime::new().unwrap().block_on(async {
+    /// let node = libprocess::Node::builder().disable_endpoints(["/metrics/snapshot"]).start().await?;
+    /// # node.shutdown().await;
+    /// # std::io::Result::Ok(()) }).unwrap();
+    /// ```
+    pub fn disable_endpoints<S: AsRef<str>>(mut self, paths: impl IntoIterator<Item = S>) -> Self {
+        paths.into_iter().for_each(|path| self.server.firewall.disable(path.as_ref()));
+        self
     }
 }
 

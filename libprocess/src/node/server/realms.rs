@@ -7,10 +7,10 @@ use std::sync::Arc;
 use futures::FutureExt;
 use parking_lot::RwLock;
 
-use super::super::Node;
 use super::firewall::canonical;
 use crate::http::{Authenticator, Request, Response, Route};
 use crate::routes::{Authorization, Endpoint, Guard};
+use crate::{Node, NodeBuilder};
 
 /// A node's authenticators by realm and authorization checks by endpoint path.
 #[derive(Default)]
@@ -18,13 +18,13 @@ pub(super) struct Realms {
     authenticators: RwLock<HashMap<String, Arc<dyn Authenticator>>>,
     authorizations: RwLock<HashMap<String, Authorization>>,
     /// The realm of the read-only built-in endpoints.
-    pub(super) pages: Option<String>,
+    pages: Option<String>,
     /// The realm of the built-in endpoints that change state, if it differs from `pages`.
-    pub(super) settings: Option<String>,
+    settings: Option<String>,
 }
 
 impl Realms {
-    pub(super) fn set(&self, realm: String, authenticator: Arc<dyn Authenticator>) {
+    fn set(&self, realm: String, authenticator: Arc<dyn Authenticator>) {
         let replaced = self.authenticators.write().insert(realm, authenticator);
         drop(replaced); // Drop it outside the lock.
     }
@@ -55,6 +55,34 @@ impl fmt::Debug for Realms {
     }
 }
 
+/// Logins for routes and built-in pages, by [realm](Route::realm).
+#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
+impl NodeBuilder {
+    /// Sets the authenticator for all routes in a realm. Unlike [`Node::set_authenticator`], it is in effect
+    /// from the very first request.
+    pub fn authenticator(self, realm: impl Into<String>, authenticator: Arc<dyn Authenticator>) -> Self {
+        self.server.realms.set(realm.into(), authenticator);
+        self
+    }
+
+    /// Sets the authentication realm of the read-only built-in endpoints (`/metrics`, `/metrics/snapshot`,
+    /// `/__processes__`). `/help` never requires authentication.
+    pub fn pages_realm(mut self, realm: impl Into<String>) -> Self {
+        self.server.realms.pages = Some(realm.into());
+        self
+    }
+
+    /// Sets the authentication realm of the built-in endpoints that change state, namely
+    /// [`/logging/toggle`](crate::Logging). The default is the realm of the [read-only
+    /// endpoints](NodeBuilder::pages_realm).
+    pub fn settings_realm(mut self, realm: impl Into<String>) -> Self {
+        self.server.realms.settings = Some(realm.into());
+        self
+    }
+}
+
+/// Logins for routes and built-in pages, by [realm](Route::realm).
+#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 impl Node {
     /// Sets the authenticator for all routes in a realm, replacing any previous one. Routes in a realm that
     /// has no authenticator are open to all clients.

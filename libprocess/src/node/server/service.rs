@@ -13,7 +13,7 @@ use crate::node::WeakNode;
 use crate::pid::AnyProcess;
 use crate::routes::{Admitted, Endpoint, Progress};
 use crate::tls::Tls;
-use crate::{Clock, Node, Upid};
+use crate::{Clock, Node, NodeBuilder, Upid};
 
 /// The server's view of a node. It does not keep the node alive.
 pub(super) struct NodeService {
@@ -94,6 +94,18 @@ fn destination<'a>(node: &Node, request: &'a Request) -> Result<Destination<'a>,
         }
     }
     mounts.find("").map(mounted).ok_or_else(|| no_route(node).into())
+}
+
+/// The delegate, for [Mesos](crate::interop).
+#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
+impl NodeBuilder {
+    /// Sets the process that handles requests whose path names no process. For example, with `master`,
+    /// `/state` is served as `/master/state`. While that process is not running, such requests receive a 503
+    /// response.
+    pub fn delegate(mut self, id: impl Into<String>) -> Self {
+        self.server.delegate = Some(id.into());
+        self
+    }
 }
 
 /// Returns the process that handles a request and the path relative to it. Falls back to the delegate if the
