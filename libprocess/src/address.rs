@@ -1,30 +1,30 @@
 //! The sending interface that all local handles share.
 
 mod cycle;
+mod deadlock;
 mod error;
 mod retry;
 mod ticket;
 mod timed_ask;
 pub(crate) mod waits;
 
-use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::bounded::{Ask, BoundedPid, Capacity, Refused, Sink};
+use crate::bounded::{Ask, BoundedPid, Capacity, Refused, Sending, Sink};
+use crate::future::awaited::Holder;
+use crate::pid::{self, AnyProcess};
 use crate::runner::Body;
 use crate::runtime::Wakeup;
 use crate::supervision::{Child, Handle};
 use crate::{AsyncHandler, Context, Future, Pid, Process, Promise};
 
-pub use error::{TimedAskError, TimedAskErrorKind};
+pub(crate) use deadlock::Detector;
+pub use error::{Deadlock, TimedAskError, TimedAskErrorKind};
 pub use retry::Retryable;
 pub(crate) use sealed::Mailbox;
 pub(crate) use ticket::Ticket;
 pub use timed_ask::TimedAsk;
-
-/// The future of [`Address::send`].
-type Sending = Pin<Box<dyn std::future::Future<Output = Result<(), Refused<()>>> + Send>>;
 
 /// A handle that sends closures to an actor of type `P`. This trait is sealed.
 ///
@@ -35,6 +35,9 @@ type Sending = Pin<Box<dyn std::future::Future<Output = Result<(), Refused<()>>>
 /// | [`Group`](crate::Group) | the next member, round-robin |
 /// | [`Pool`](crate::pool::Pool) | the first worker that is idle |
 /// | [`KeyedPid`](crate::keyed::KeyedPid) | the actor of one key, which is started if necessary |
+///
+/// A handler that has started finishes, whatever becomes of its caller, unless the caller opts in with
+/// `cancel_on_drop`. Asks that wait for each other do not hang: one of them fails with a [`Deadlock`].
 ///
 /// ```
 /// use std::time::Duration;
@@ -68,7 +71,22 @@ pub trait Address<P> {
     /// Returns the mailbox for one message.
     #[doc(hidden)]
     fn next_mailbox(&self) -> Mailbox<P> {
-        self.mailbox()
+        let Mailbox(sink) = self.mailbox();
+        Mailbox(sink.choose().unwrap_or(sink))
+    }
+
+    /// Queues an ask whose handler completes the reply itself.
+    #[doc(hidden)]
+    fn request<R: Send + 'static>(
+        &self,
+        f: impl FnOnce(&mut P, &mut Context<P>, Promise<R>) + Send + 'static,
+    ) -> Ask<R>
+    where
+        Self: Sized,
+        P: Process,
+    {
+        let (promise, reply) = Promise::ask(Holder::Queue);
+        self.mailbox().0.ask(reply, Box::new(|body| f(&mut body.process, &mut body.cx, promise)))
     }
 
     /// Sends `f` without waiting, and returns whether it is queued. If the mailbox is full or no actor will handle
@@ -87,19 +105,17 @@ pub trait Address<P> {
         Self: Sized,
         P: Process,
     {
-        self.mailbox().0.tell(Box::new(|body| body.cx.queue_async(None, f)))
+        self.tell(|_, cx| cx.queue_async(None, f))
     }
 
-    /// Sends `f` and returns a future of its result, like [`Pid::ask`]. If the mailbox is full, the future waits for
+    /// Sends `f` and returns a future of its result. If the mailbox is full, the future waits for
     /// capacity.
     fn ask<R: Send + 'static>(&self, f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static) -> Ask<R>
     where
         Self: Sized,
         P: Process,
     {
-        let (reply, future) = Promise::reply();
-        let job = Box::new(|body: &mut Body<P>| reply.set_with(|| f(&mut body.process, &mut body.cx)));
-        self.next_mailbox().0.ask_now(future, job)
+        self.request(|process, cx, reply| reply.set_with(|| f(process, cx)))
     }
 
     /// Like [`Address::ask`], for an [async handler](AsyncHandler).
@@ -108,8 +124,20 @@ pub trait Address<P> {
         Self: Sized,
         P: Process,
     {
-        let (reply, future) = Promise::reply();
-        self.next_mailbox().0.ask_now(future, Box::new(|body| body.cx.queue_async(Some(reply), f)))
+        self.request(|_, cx, reply| cx.queue_async(Some(reply), f))
+    }
+
+    /// Like [`Address::ask`], for an `f` that starts an operation and returns its future. The actor handles other
+    /// messages in the meantime.
+    fn ask_future<R: Send + 'static>(
+        &self,
+        f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R> + Send + 'static,
+    ) -> Ask<R>
+    where
+        Self: Sized,
+        P: Process,
+    {
+        self.request(|process, cx, reply| defer(process, cx, reply, f))
     }
 
     /// Sends `f` without waiting for capacity. Success means that it is queued.
@@ -155,7 +183,7 @@ pub trait Address<P> {
         Self: Sized,
         P: Process,
     {
-        self.mailbox().0.send(Box::new(|body| body.cx.queue_async(None, f)))
+        self.send(|_, cx| cx.queue_async(None, f))
     }
 
     /// Sends `f` and returns a future of its result, which fails after `timeout` on the node's clock. The timeout
@@ -170,9 +198,7 @@ pub trait Address<P> {
         Self: Sized,
         P: Process,
     {
-        let (reply, future) = Promise::reply();
-        let job = Box::new(|body: &mut Body<P>| reply.set(f(&mut body.process, &mut body.cx)));
-        TimedAsk::send(self.next_mailbox().0, timeout, Arc::default(), job, future)
+        timed(self.mailbox(), timeout, |process, cx, reply| reply.set_with(|| f(process, cx)))
     }
 
     /// Like [`Address::ask_timeout`], for an [async handler](AsyncHandler). A handler that has started runs to its
@@ -186,13 +212,10 @@ pub trait Address<P> {
         Self: Sized,
         P: Process,
     {
-        let (reply, future) = Promise::reply();
-        let job = Box::new(|body: &mut Body<P>| body.cx.queue_async(Some(reply), f));
-        TimedAsk::send(self.next_mailbox().0, timeout, Arc::default(), job, future)
+        timed(self.mailbox(), timeout, |_, cx, reply| cx.queue_async(Some(reply), f))
     }
 
-    /// Like [`Address::ask_timeout`], for an `f` that starts an operation and returns its future. The actor handles
-    /// other messages in the meantime.
+    /// Like [`Address::ask_future`], with the timeout and errors of [`Address::ask_timeout`].
     fn ask_future_timeout<R: Send + 'static>(
         &self,
         timeout: Duration,
@@ -202,16 +225,35 @@ pub trait Address<P> {
         Self: Sized,
         P: Process,
     {
-        let (reply, future) = Promise::reply();
-        let ticket = Arc::<Ticket>::default();
-        let own_ticket = Arc::clone(&ticket);
-        let job = Box::new(move |body: &mut Body<P>| {
-            let later = f(&mut body.process, &mut body.cx);
-            // If `f` has continued in an async handler, the caller still waits for this actor.
-            body.cx.after_async_handlers(move || own_ticket.detach());
-            body.cx.reply_later(reply, later);
-        });
-        TimedAsk::send(self.next_mailbox().0, timeout, ticket, job, future)
+        timed(self.mailbox(), timeout, |process, cx, reply| defer(process, cx, reply, f))
+    }
+}
+
+/// Like [`Address::request`], with a timeout.
+fn timed<P: Process, R: Send + 'static>(
+    Mailbox(sink): Mailbox<P>,
+    timeout: Duration,
+    f: impl FnOnce(&mut P, &mut Context<P>, Promise<R>) + Send + 'static,
+) -> TimedAsk<R> {
+    let (promise, reply) = Promise::ask(Holder::Queue);
+    TimedAsk::send(sink, timeout, reply, Box::new(|body| f(&mut body.process, &mut body.cx, promise)))
+}
+
+/// Runs a handler that returns the future of its reply.
+fn defer<P: Process, R: Send + 'static>(
+    process: &mut P,
+    cx: &mut Context<P>,
+    reply: Promise<R>,
+    f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R>,
+) {
+    if reply.is_canceled() {
+        return;
+    }
+    let later = f(process, cx);
+    let deferred = (!later.has_ended()).then(|| reply.downgrade());
+    cx.reply_later(reply, later);
+    if let Some(deferred) = deferred {
+        deferred.note_deferred();
     }
 }
 
@@ -219,9 +261,31 @@ mod sealed {
     pub struct Mailbox<P>(pub(crate) std::sync::Arc<dyn super::Sink<P>>);
 }
 
+/// An unbounded mailbox needs no reservation, so a closure goes straight into it, unboxed.
 impl<P: Process> Address<P> for Pid<P> {
     fn mailbox(&self) -> Mailbox<P> {
         Mailbox(Arc::clone(&self.shared) as _)
+    }
+
+    #[inline]
+    fn request<R: Send + 'static>(
+        &self,
+        f: impl FnOnce(&mut P, &mut Context<P>, Promise<R>) + Send + 'static,
+    ) -> Ask<R> {
+        let (promise, reply) = Promise::ask(Holder::Mailbox(self.shared.identity()));
+        let handler = |body: &mut Body<P>| f(&mut body.process, &mut body.cx, promise);
+        pid::tell(&*self.shared, Wakeup::Nearby, handler);
+        Ask::of(reply)
+    }
+
+    #[inline]
+    fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
+        pid::tell(&*self.shared, Wakeup::Pool, |body: &mut Body<P>| f(&mut body.process, &mut body.cx))
+    }
+
+    #[inline]
+    fn try_tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> Result<(), Refused<()>> {
+        if Address::tell(self, f) { Ok(()) } else { Err(Refused::Ended) }
     }
 }
 

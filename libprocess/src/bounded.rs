@@ -13,7 +13,7 @@
 //! own [`Context::pid`](crate::Context::pid)), so an actor cannot deadlock on its own mailbox. It also does
 //! not count HTTP requests, which are subject to the server's [limits](crate::http::Limits).
 //!
-//! An [async handler](BoundedPid::send_async) holds back the messages behind it, so the limit also covers work
+//! An [async handler](crate::Address::send_async) holds back the messages behind it, so the limit also covers work
 //! that waits for a database or the network.
 //!
 //! ```
@@ -65,7 +65,7 @@ pub(crate) use gate::{Permit, Permits};
 pub use pid::{BoundedPid, WeakBoundedPid};
 pub(crate) use process::Bounded;
 pub use refused::{MailboxFull, Refused};
-pub(crate) use sink::{Capacity, Consumers, Push, Sink};
+pub(crate) use sink::{Capacity, Consumers, Push, Reservation, Sending, Sink};
 
 /// The capacity of a bounded mailbox, and the policy that applies when it is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -137,11 +137,6 @@ fn processes(node: &WeakNode) -> Reply {
             if let Some(queue) = process.shared().queue() {
                 row["backlog"] = json!(queue.backlog());
             }
-            if let Some(asks) = node.asks() {
-                let (waits_for, ring) = asks.report(&**process);
-                row["waits_for"] = json!(waits_for);
-                row["ring"] = json!(ring);
-            }
             row
         })
         .collect();

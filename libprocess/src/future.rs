@@ -1,6 +1,7 @@
 //! Futures and promises with cooperative cancellation.
 
 mod after;
+pub(crate) mod awaited;
 mod cancel;
 mod chain;
 mod discard;
@@ -26,16 +27,14 @@ pub(crate) use reply::take_abandoned_reply;
 pub use state::FutureState;
 
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::task::{Context, Poll, ready};
 
+use awaited::Queue;
 use shared::Shared;
 use waiters::Handle;
 
 type Outcome<T> = Result<T, FutureError>;
-
-/// Returns whether a future is still pending and awaited.
-pub(crate) type Probe = Box<dyn Fn() -> bool + Send>;
 
 /// The result of an asynchronous operation, with support for cancellation.
 ///
@@ -65,7 +64,7 @@ pub(crate) type Probe = Box<dyn Fn() -> bool + Send>;
 ///
 /// This type implements [`std::future::Future`], so it works with `async` blocks, `tokio::select!` and the
 /// combinators of the `futures` crate, such as `try_join_all`. To convert in the other direction, use
-/// [`Promise::fulfil`].
+/// [`Node::run`](crate::Node::run).
 ///
 /// A callback runs on the thread that completes the future, or on the calling thread if the future is already
 /// complete. A panic in a callback is caught and logged, so a consumer cannot crash the producer.
@@ -118,6 +117,33 @@ impl<T> Future<T> {
         }
     }
 
+    /// Moves the future out, and leaves one whose outcome has been taken.
+    #[inline]
+    pub(crate) fn take(&mut self) -> Self {
+        Self { shared: self.shared.take(), handle: self.handle }
+    }
+
+    /// Polls the future. `queue` returns the queue of its ask, if it is the reply to one and has a queue.
+    pub(crate) fn poll_in(
+        &mut self,
+        cx: &mut Context<'_>,
+        queue: &dyn Fn() -> Option<Weak<dyn Queue>>,
+    ) -> Poll<Outcome<T>> {
+        let outcome = match &self.shared {
+            Some(shared) if !shared.has_ended() => {
+                let outcome = ready!(shared.take_or_wait(self.handle, cx.waker(), queue));
+                self.shared = None;
+                Some(outcome)
+            }
+            _ => {
+                ready!(crate::runtime::poll_budget(cx));
+                self.shared.take().and_then(Shared::take)
+            }
+        };
+        // The outcome can be taken only once.
+        Poll::Ready(outcome.unwrap_or(Err(FutureError::Abandoned)))
+    }
+
     /// Returns the outcome if the operation has completed, or the future itself otherwise.
     fn outcome(self) -> Result<Outcome<T>, Self> {
         match self.shared {
@@ -129,16 +155,6 @@ impl<T> Future<T> {
 }
 
 impl<T: Send + 'static> Future<T> {
-    /// Returns a probe that checks whether the outcome is still awaited, without keeping the future alive.
-    pub(crate) fn probe(&self) -> Option<Probe> {
-        let shared = self.shared.as_ref().map(Arc::downgrade)?;
-        Some(Box::new(move || {
-            let Some(shared) = shared.upgrade() else { return false };
-            // The promise holds one reference, and this closure holds another.
-            !shared.has_ended() && (Arc::strong_count(&shared) > 2 || shared.has_callback())
-        }))
-    }
-
     /// Returns a handle that can request cancellation without owning the future.
     pub(crate) fn upstream(&self) -> Option<Upstream> {
         self.shared.as_ref().map(Shared::upstream)
@@ -148,20 +164,9 @@ impl<T: Send + 'static> Future<T> {
 impl<T> std::future::Future for Future<T> {
     type Output = Result<T, FutureError>;
 
+    #[inline]
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
-        let outcome = match &self.shared {
-            Some(shared) if !shared.has_ended() => {
-                let outcome = ready!(shared.take_or_wait(self.handle, cx.waker()));
-                self.shared = None;
-                Some(outcome)
-            }
-            _ => {
-                ready!(crate::runtime::poll_budget(cx));
-                self.shared.take().and_then(Shared::take)
-            }
-        };
-        // The outcome can be taken only once.
-        Poll::Ready(outcome.unwrap_or(Err(FutureError::Abandoned)))
+        self.poll_in(cx, &|| None)
     }
 }
 

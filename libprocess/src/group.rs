@@ -158,10 +158,6 @@ impl<P: Process> Address<P> for Group<P> {
     fn mailbox(&self) -> Mailbox<P> {
         Mailbox(Arc::clone(&self.inner) as _)
     }
-
-    fn next_mailbox(&self) -> Mailbox<P> {
-        self.inner.next().map_or_else(|| self.mailbox(), |member| member.mailbox())
-    }
 }
 
 impl<P: Process> Capacity for Inner<P> {
@@ -178,14 +174,17 @@ impl<P: Process> Capacity for Inner<P> {
         self.node.upgrade()
     }
 
+    /// An ask waits in the mailbox of the member that was chosen for it.
     fn consumers(self: Arc<Self>) -> Consumers {
-        let members = self.members.lock();
-        let running = members.all.values().map(|member| Arc::clone(&member.pid.shared) as _).collect();
-        Consumers { running, expects_more: false }
+        Consumers::default()
     }
 }
 
 impl<P: Process> Sink<P> for Inner<P> {
+    fn choose(&self) -> Option<Arc<dyn Sink<P>>> {
+        Some(self.next()?.shared)
+    }
+
     fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
         self.next().is_some_and(|member| member.shared.push_job(permit, wakeup, job))
     }

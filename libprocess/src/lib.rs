@@ -156,7 +156,7 @@ mod tracked;
 mod upid;
 mod workers;
 
-pub use address::{Address, Retryable, TimedAsk, TimedAskError, TimedAskErrorKind};
+pub use address::{Address, Deadlock, Retryable, TimedAsk, TimedAskError, TimedAskErrorKind};
 pub use clock::{Clock, Timer};
 pub use context::{AsyncHandler, AsyncMessageHandler, Context, Monitor, TaskHandle};
 pub use exit::Exit;
@@ -170,7 +170,7 @@ pub use libprocess_stout::WireMessage;
 #[doc(hidden)] // Documented in `interop`.
 pub use logging::Logging;
 pub use node::{ActorFailure, DeadLetter, DeadLetterReason, Node, NodeBuilder, SpawnError};
-pub use pid::{Pid, WeakPid, repeat_on};
+pub use pid::{Pid, WeakPid};
 pub use process::Process;
 pub use recipient::{ActorService, Published, Recipient, Subscription, Topic};
 pub use resolve::resolve;

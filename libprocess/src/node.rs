@@ -1,6 +1,5 @@
 //! Nodes: an address, a clock and a set of actors.
 
-mod asks;
 mod builder;
 pub(crate) mod cleanup;
 mod dead_letters;
@@ -32,6 +31,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use libprocess_stout::{Time, WireMessage};
 
+use crate::address::Detector;
 use crate::group::Groups;
 use crate::mailbox::{Cell, Turn};
 use crate::pid::{AnyProcess, Id, Link, ProcessCell, Shared};
@@ -40,8 +40,6 @@ use crate::runner::Body;
 use crate::runtime::{Runtime, Task, Tasks, WatchedNode, Work};
 use crate::tracked::{FinishGuard, Tracked};
 use crate::{Clock, Context, Exit, Future, Pid, Process, Promise, Upid, trace};
-use asks::Asks;
-pub(crate) use asks::Running;
 pub(crate) use graceful::InFlight;
 pub(crate) use id_prefixes::Number;
 use server::Server;
@@ -86,8 +84,7 @@ struct Inner {
     drain: graceful::Drain,
     store_hold: store_hold::StoreHold,
     managers: crate::workers::Managers,
-    /// The wait-for graph, if deadlock detection is enabled.
-    asks: Option<Asks>,
+    deadlocks: Detector,
     /// The counter for the ids of exit hooks and traced events.
     numbers: AtomicU64,
     /// Set when the tokio runtime has shut down. Actors then terminate silently.
@@ -385,8 +382,8 @@ impl Node {
     }
 
     #[inline]
-    pub(crate) fn asks(&self) -> Option<&Asks> {
-        self.inner.asks.as_ref()
+    pub(crate) fn deadlocks(&self) -> &Detector {
+        &self.inner.deadlocks
     }
 
     pub(crate) fn groups(&self) -> &Groups {

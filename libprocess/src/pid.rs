@@ -4,7 +4,6 @@ mod enqueue;
 mod hooks;
 mod lifecycle;
 pub(crate) mod lineage;
-mod repeat;
 #[cfg(feature = "http")]
 mod requests;
 mod shared;
@@ -20,15 +19,13 @@ use std::sync::Arc;
 use crate::bounded::Refused;
 use crate::mailbox::Cell;
 use crate::runner::Body;
-use crate::runtime::Wakeup;
-use crate::{AsyncHandler, Context, Exit, Future, FutureError, Node, Process, Promise, Upid, trace};
+use crate::{Address, AsyncHandler, Context, Exit, Future, FutureError, Node, Process, Promise, Upid, trace};
 
 pub(crate) use enqueue::{Pushed, notify, push, push_message, push_token, push_waking, tell};
 pub(crate) use hooks::Hook;
 #[cfg(feature = "remote")]
 pub(crate) use hooks::{Hooks, call_hooks};
-pub(crate) use lifecycle::{Lifecycle, Stage};
-pub use repeat::repeat_on;
+pub(crate) use lifecycle::Stage;
 #[cfg(feature = "http")]
 pub(crate) use requests::request;
 pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared};
@@ -40,7 +37,7 @@ pub use weak::WeakPid;
 ///
 /// A message is a closure that runs on the actor with mutable access to its state. Messages run one at a
 /// time, and those from one sender run in the order they were sent. Cloning a `Pid` is cheap, and dropping it
-/// does not stop the actor.
+/// does not stop the actor. [`Address`] has further ways to send, such as asks with a timeout.
 #[doc(alias("mailbox", "ActorRef", "Addr"))]
 pub struct Pid<P> {
     pub(crate) shared: ProcessCell<P>,
@@ -67,7 +64,7 @@ impl<P: Process> Pid<P> {
     /// backpressure by awaiting [`Pid::ask`] instead, or use a [bounded mailbox](crate::bounded).
     #[doc(alias("cast", "do_send", "dispatch"))]
     pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) {
-        self.enqueue(Wakeup::Pool, f);
+        Address::tell(self, f);
     }
 
     /// Like [`Pid::tell`], but reports a terminated actor. Success means that `f` is queued; if the actor exits
@@ -80,17 +77,12 @@ impl<P: Process> Pid<P> {
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     ) -> Result<(), Refused<()>> {
-        if self.enqueue(Wakeup::Pool, f) { Ok(()) } else { Err(Refused::Ended) }
+        Address::try_tell(self, f)
     }
 
     /// Like [`Pid::tell`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
     pub fn tell_async(&self, f: impl AsyncHandler<P, ()>) {
-        self.tell(move |_, cx| cx.queue_async(None, f));
-    }
-
-    #[inline]
-    fn enqueue(&self, wakeup: Wakeup, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
-        tell(&*self.shared, wakeup, move |body: &mut Body<P>| f(&mut body.process, &mut body.cx))
+        Address::tell_async(self, f);
     }
 
     /// Sends one of the actor's own callbacks, which is not a dead letter if it is lost.
@@ -99,8 +91,8 @@ impl<P: Process> Pid<P> {
     }
 
     /// Sends `f` to the actor and returns a future of its result. The future is abandoned if the actor
-    /// terminates first. Discarding the future does not prevent `f` from running, but
-    /// [`Future::cancel_on_drop`] does.
+    /// terminates first, and fails if it is part of a [`Deadlock`](crate::Deadlock). Discarding the future does not
+    /// prevent `f` from running, but [`Future::cancel_on_drop`] does.
     ///
     /// Async code can await the future. A synchronous handler cannot, so it passes the future to
     /// [`Context::spawn`] or attaches a callback created with [`Pid::defer`].
@@ -109,10 +101,7 @@ impl<P: Process> Pid<P> {
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Future<R> {
-        let (promise, future) = Promise::reply();
-        self.enqueue(Wakeup::Nearby, move |process, cx| promise.set_with(|| f(process, cx)));
-        self.record_ask(&future);
-        future
+        Address::ask(self, f).into_reply()
     }
 
     /// Like [`Pid::ask`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
@@ -122,10 +111,7 @@ impl<P: Process> Pid<P> {
     /// Dropping the future does not affect the handler. [Discarding](Future::discard) it, or dropping it after
     /// [`Future::cancel_on_drop`], skips a queued handler and drops a running one at its current `await`.
     pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Future<R> {
-        let (promise, future) = Promise::reply();
-        self.enqueue(Wakeup::Nearby, move |_, cx| cx.queue_async(Some(promise), f));
-        self.record_ask(&future);
-        future
+        Address::ask_async(self, f).into_reply()
     }
 
     /// Like [`Pid::ask`], for an `f` that starts an asynchronous operation and returns its future. The actor
@@ -134,21 +120,7 @@ impl<P: Process> Pid<P> {
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R> + Send + 'static,
     ) -> Future<R> {
-        let (promise, future) = Promise::reply();
-        self.enqueue(Wakeup::Nearby, move |process, cx| {
-            if !promise.is_canceled() {
-                let later = f(process, cx);
-                cx.reply_later(promise, later);
-            }
-        });
-        self.record_ask(&future);
-        future
-    }
-
-    /// Records the ask in the node's wait-for graph, if deadlock detection is enabled.
-    #[inline]
-    fn record_ask<R: Send + 'static>(&self, answer: &Future<R>) {
-        crate::bounded::Capacity::record_ask(&*self.shared, &|| answer.probe());
+        Address::ask_future(self, f).into_reply()
     }
 
     /// Returns a callback that runs `f` on this actor with the callback's argument. Pass it to

@@ -7,8 +7,8 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::address::Ticket;
-use crate::bounded::{Ask, Capacity, Permit, Refused, Sink};
+use crate::bounded::{Ask, Capacity, Permit, Refused, Reservation, Sink};
+use crate::future::awaited::Holder;
 use crate::runner::Job;
 use crate::runtime::Wakeup;
 use crate::{Address, AsyncMessageHandler, Context, Process, Promise, TimedAsk};
@@ -16,18 +16,43 @@ use crate::{Address, AsyncMessageHandler, Context, Process, Promise, TimedAsk};
 pub use service::ActorService;
 pub use topic::{Published, Subscription, Topic};
 
-/// Queues a message, with the promise of its reply if there is one. Returns `false` if it was dropped.
-type Deliver<M, R> = dyn Fn(Option<Permit>, M, Option<Reply<R>>) -> bool + Send + Sync;
-
-struct Reply<R> {
-    promise: Promise<R>,
-    /// Present if the ask has a timeout.
-    ticket: Option<Arc<Ticket>>,
+/// One handler of an actor, without the actor's type.
+trait Handler<M, R>: Send + Sync {
+    /// Queues a message that needs no reply. Returns `false` if it was dropped.
+    fn tell(&self, permit: Option<Permit>, message: M) -> bool;
+    fn ask(&self, message: M) -> Ask<R>;
+    /// Like `ask`, in a place that has been reserved or refused.
+    fn ask_reserved(&self, reserved: Reservation, message: M) -> Ask<R>;
+    fn ask_timeout(&self, timeout: Duration, message: M) -> TimedAsk<R>;
 }
 
-impl<R> From<Promise<R>> for Reply<R> {
-    fn from(promise: Promise<R>) -> Self {
-        Self { promise, ticket: None }
+/// A mailbox, and a function that turns a message and the promise of its reply into a job for it.
+struct Jobs<P, F> {
+    sink: Arc<dyn Sink<P>>,
+    job: F,
+}
+
+impl<P: Process, M, R: Send + 'static, F> Handler<M, R> for Jobs<P, F>
+where
+    F: Fn(M, Option<Promise<R>>) -> Job<P> + Send + Sync,
+{
+    fn tell(&self, permit: Option<Permit>, message: M) -> bool {
+        self.sink.push_job(permit, Wakeup::Pool, (self.job)(message, None))
+    }
+
+    fn ask(&self, message: M) -> Ask<R> {
+        let (promise, reply) = Promise::ask(Holder::Queue);
+        Arc::clone(&self.sink).ask(reply, (self.job)(message, Some(promise)))
+    }
+
+    fn ask_reserved(&self, reserved: Reservation, message: M) -> Ask<R> {
+        let (promise, reply) = Promise::ask(Holder::Queue);
+        Arc::clone(&self.sink).ask_reserved(reserved, reply, (self.job)(message, Some(promise)))
+    }
+
+    fn ask_timeout(&self, timeout: Duration, message: M) -> TimedAsk<R> {
+        let (promise, reply) = Promise::ask(Holder::Queue);
+        TimedAsk::send(Arc::clone(&self.sink), timeout, reply, (self.job)(message, Some(promise)))
     }
 }
 
@@ -53,7 +78,7 @@ impl<R> From<Promise<R>> for Reply<R> {
 /// ```
 pub struct Recipient<M, R = ()> {
     mailbox: Arc<dyn Capacity>,
-    deliver: Arc<Deliver<M, R>>,
+    handler: Arc<dyn Handler<M, R>>,
 }
 
 impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
@@ -90,24 +115,12 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
         sink: Arc<dyn Sink<P>>,
         job: impl Fn(M, Option<Promise<R>>) -> Job<P> + Send + Sync + 'static,
     ) -> Self {
-        Self {
-            mailbox: Arc::clone(&sink) as _,
-            deliver: Arc::new(move |permit, message, reply| {
-                let Some(Reply { promise, ticket }) = reply else {
-                    return sink.push_job(permit, Wakeup::Pool, job(message, None));
-                };
-                let job = job(message, Some(promise));
-                match ticket {
-                    Some(ticket) => sink.push_ask(permit, ticket, job),
-                    None => sink.push_job(permit, Wakeup::Nearby, job),
-                }
-            }),
-        }
+        Self { mailbox: Arc::clone(&sink) as _, handler: Arc::new(Jobs { sink, job }) }
     }
 
     /// Sends a message like [`Address::tell`]. Returns `false` if it was dropped.
     pub fn tell(&self, message: M) -> bool {
-        self.mailbox.reserve_for_tell().is_some_and(|permit| (self.deliver)(permit, message, None))
+        self.mailbox.reserve_for_tell().is_some_and(|permit| self.handler.tell(permit, message))
     }
 
     /// Sends a message without waiting for capacity.
@@ -129,22 +142,14 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
         self.push(self.mailbox.reserve().await, message)
     }
 
-    /// Sends a message, waiting for capacity, and waits for the reply.
+    /// Sends a message like [`Address::ask`], and returns a future of the reply.
     pub fn ask(&self, message: M) -> Ask<R> {
-        let ((promise, reply), deliver) = (Promise::reply(), Arc::clone(&self.deliver));
-        Ask::new(Arc::clone(&self.mailbox), reply, move |permit| {
-            deliver(permit, message, Some(promise.into()))
-        })
+        self.handler.ask(message)
     }
 
     /// Like [`Recipient::ask`], with the timeout and errors of [`Address::ask_timeout`].
     pub fn ask_timeout(&self, timeout: Duration, message: M) -> TimedAsk<R> {
-        let (promise, future) = Promise::reply();
-        let ticket = Arc::<Ticket>::default();
-        let reply = Reply { promise, ticket: Some(Arc::clone(&ticket)) };
-        let deliver = Arc::clone(&self.deliver);
-        let push = Box::new(move |permit| deliver(permit, message, Some(reply)));
-        TimedAsk::new(Arc::clone(&self.mailbox), timeout, ticket, push, future)
+        self.handler.ask_timeout(timeout, message)
     }
 
     /// Returns `true` until the actor has terminated or, for a supervised child, will not be restarted.
@@ -152,9 +157,9 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
         !self.mailbox.is_closed()
     }
 
-    fn push(&self, reserved: Result<Option<Permit>, Refused<()>>, message: M) -> Result<(), Refused<M>> {
+    fn push(&self, reserved: Reservation, message: M) -> Result<(), Refused<M>> {
         match reserved {
-            Ok(permit) => (self.deliver)(permit, message, None).then_some(()).ok_or(Refused::Ended),
+            Ok(permit) => self.handler.tell(permit, message).then_some(()).ok_or(Refused::Ended),
             Err(refused) => Err(refused.with(message)),
         }
     }
@@ -162,7 +167,7 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
 
 impl<M, R> Clone for Recipient<M, R> {
     fn clone(&self) -> Self {
-        Self { mailbox: Arc::clone(&self.mailbox), deliver: Arc::clone(&self.deliver) }
+        Self { mailbox: Arc::clone(&self.mailbox), handler: Arc::clone(&self.handler) }
     }
 }
 

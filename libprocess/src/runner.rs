@@ -8,7 +8,7 @@ use tracing::error;
 use crate::address::waits;
 use crate::future::take_abandoned_reply;
 use crate::mailbox::{BodyRef, Cell, Drive, Inbox, Turn};
-use crate::node::{Running, cleanup};
+use crate::node::cleanup;
 use crate::panic::{self, Panic};
 use crate::pid::{AnyProcess, Shared, Stage, lineage};
 use crate::runtime::{Runtime, Slice, allow_blocking, report_of, ticks, with_budget};
@@ -124,7 +124,6 @@ fn handle<P: Process>(
     slice: &mut Slice,
 ) -> Next {
     let cell = inbox.cell();
-    let _running = Running::enter(&cell.node, cell);
     let handled = panic::catch(|| {
         loop {
             if cell.lifecycle.is_interrupted()
@@ -230,11 +229,11 @@ fn poll_handler(
     poll: &mut dyn FnMut() -> Poll<Result<(), Failure>>,
 ) -> Poll<Result<(), Failure>> {
     let _hook = actor.transitions().and_then(|it| lineage::enter(it, actor.lifecycle.stage()));
-    let polled = waits::in_handler(&actor.lifecycle, identity, || {
+    let polled = waits::in_handler(actor, identity, || {
         with_budget(|| if actor.lifecycle.is_ending() { actor.node.run_stop_hook(poll) } else { poll() })
     });
     if polled.is_ready() {
-        waits::end_handler(&actor.lifecycle, identity);
+        waits::end_handler(actor);
     } else if let Some(transitions) = actor.transitions() {
         match actor.lifecycle.stage() {
             Stage::New | Stage::Initializing | Stage::Starting => transitions.note_waiting(),
@@ -256,7 +255,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
     // The context reports the replies that are abandoned from here on.
     take_abandoned_reply();
     let canceled = panic::catch(|| place.cancel());
-    waits::end_handler(&cell.lifecycle, cell.identity());
+    waits::end_handler(cell);
     if let Some(Body { process, cx }) = place.body() {
         // Each check precedes all logging: a panicking subscriber would release the turn unchecked.
         cx.assert_of(cell);

@@ -1,104 +1,129 @@
-//! The search for a deadlock in a wait-for graph.
+//! The search for deadlocks in a wait-for graph whose actors are numbered from 0.
+//!
+//! An ask has takers: the actors of which any one could answer it. There are several only for a pool.
 
 use std::collections::hash_map::Entry;
-use std::collections::{HashMap, HashSet};
+use std::collections::{HashMap, VecDeque};
 
-/// The actors of which any one could handle an ask. There are several only for a pool.
-pub(super) type Candidates = Vec<usize>;
-
-/// Returns the cycle that `caller` would close by waiting for `candidates`, beginning with the actor that it waits
-/// for and ending with itself. `asks_of` returns the asks that an actor's handler waits for.
-///
-/// An actor is blocked if it is the caller, or if all candidates of one of its asks are blocked.
-pub(super) fn find(
-    caller: usize,
-    candidates: Candidates,
-    mut asks_of: impl FnMut(usize) -> Vec<Candidates>,
-) -> Option<Vec<usize>> {
-    // Collect the asks that are reachable. The new one has index 0.
-    let mut asks = vec![Ask::new(caller, candidates)];
-    let mut waiting_for: HashMap<usize, Vec<usize>> = HashMap::new();
-    let mut visited = HashSet::from([caller]);
-    let mut index = 0;
-    while let Some(ask) = asks.get(index) {
-        for candidate in ask.candidates.clone() {
-            waiting_for.entry(candidate).or_default().push(index);
-            if visited.insert(candidate) {
-                asks.extend(asks_of(candidate).into_iter().map(|candidates| Ask::new(candidate, candidates)));
-            }
+/// Takes the takers of each ask of each actor, and returns each actor's first ask that can never be answered,
+/// because each taker has such an ask itself.
+pub(super) fn hopeless_asks(asks: &[Vec<&[usize]>]) -> Vec<Option<usize>> {
+    let mut asked_by = vec![Vec::new(); asks.len()];
+    for (actor, asks) in asks.iter().enumerate() {
+        for (ask, takers) in asks.iter().enumerate() {
+            takers.iter().for_each(|taker| asked_by[*taker].push((actor, ask)));
         }
-        index += 1;
     }
-
-    // Follow them backward from the caller.
-    let mut blocked_by = HashMap::new();
-    let mut newly_blocked = vec![caller];
-    while let Some(blocked) = newly_blocked.pop() {
-        for index in waiting_for.remove(&blocked).unwrap_or_default() {
-            let ask = &mut asks[index];
-            ask.unblocked -= 1;
-            if ask.unblocked > 0 {
-                continue;
-            }
-            if index == 0 {
-                return Some(
-                    std::iter::successors(Some(blocked), |actor| blocked_by.get(actor).copied()).collect(),
-                );
-            }
-            if let Entry::Vacant(cause) = blocked_by.entry(ask.waiter) {
-                cause.insert(blocked);
-                newly_blocked.push(ask.waiter);
+    let mut is_hopeless: Vec<_> = asks.iter().map(|asks| vec![true; asks.len()]).collect();
+    let mut asks_left: Vec<_> = asks.iter().map(Vec::len).collect();
+    let mut free: Vec<_> = (0..asks.len()).filter(|actor| asks_left[*actor] == 0).collect();
+    while let Some(taker) = free.pop() {
+        for &(actor, ask) in &asked_by[taker] {
+            if std::mem::take(&mut is_hopeless[actor][ask]) {
+                asks_left[actor] -= 1;
+                if asks_left[actor] == 0 {
+                    free.push(actor);
+                }
             }
         }
     }
-    None
+    is_hopeless.iter().map(|asks| asks.iter().position(|is_hopeless| *is_hopeless)).collect()
 }
 
-struct Ask {
-    waiter: usize,
-    candidates: Candidates,
-    /// The number of candidates that are not known to be blocked.
-    unblocked: usize,
-}
-
-impl Ask {
-    fn new(waiter: usize, candidates: Candidates) -> Self {
-        Self { waiter, unblocked: candidates.len(), candidates }
+/// Takes the takers of each actor's hopeless ask, and returns the knots: the groups of actors that all wait for each
+/// other, and for nobody else. The other actors go on once the knots are undone.
+pub(super) fn knots(waits_for: &[&[usize]]) -> Vec<Vec<usize>> {
+    let mut awaited_by = vec![Vec::new(); waits_for.len()];
+    for (actor, takers) in waits_for.iter().enumerate() {
+        takers.iter().for_each(|taker| awaited_by[*taker].push(actor));
     }
+    // Keeps each actor that does not wait for an earlier one that was kept, directly or through others.
+    let independent = |actors: &mut dyn Iterator<Item = usize>| {
+        let mut is_seen = vec![false; waits_for.len()];
+        actors.filter(|actor| !visit(&awaited_by, *actor, &mut is_seen).is_empty()).collect::<Vec<_>>()
+    };
+    // One pass in each direction leaves one actor of each knot.
+    let candidates = independent(&mut (0..waits_for.len()).filter(|actor| !waits_for[*actor].is_empty()));
+    let members = independent(&mut candidates.into_iter().rev());
+    let mut is_seen = vec![false; waits_for.len()];
+    members.into_iter().map(|member| visit(waits_for, member, &mut is_seen)).collect()
+}
+
+/// Marks and returns the actors that can be reached from `start` and were not seen before.
+fn visit(next: &[impl AsRef<[usize]>], start: usize, is_seen: &mut [bool]) -> Vec<usize> {
+    let mut found = Vec::new();
+    let mut pending = vec![start];
+    while let Some(actor) = pending.pop() {
+        if !std::mem::replace(&mut is_seen[actor], true) {
+            found.push(actor);
+            pending.extend(next[actor].as_ref());
+        }
+    }
+    found
+}
+
+/// Returns the shortest cycle through an actor of a knot, beginning with that actor.
+pub(super) fn through(waits_for: &[&[usize]], start: usize) -> Vec<usize> {
+    let mut asker_of = HashMap::new();
+    let mut pending = VecDeque::from([start]);
+    while let Some(actor) = pending.pop_front() {
+        if waits_for[actor].contains(&start) {
+            let mut cycle: Vec<_> =
+                std::iter::successors(Some(actor), |it| asker_of.get(it).copied()).collect();
+            cycle.reverse();
+            return cycle;
+        }
+        for taker in waits_for[actor] {
+            if let Entry::Vacant(asker) = asker_of.entry(*taker) {
+                asker.insert(actor);
+                pending.push_back(*taker);
+            }
+        }
+    }
+    unreachable!("each actor of a knot waits for itself through the others")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Actor 0 is the caller. Each entry of `asks` is a waiter and its candidates.
-    fn check(candidates: &[usize], asks: &[(usize, &[usize])]) -> Option<Vec<usize>> {
-        let asks_of = |actor| asks.iter().filter(|ask| ask.0 == actor).map(|ask| ask.1.to_vec()).collect();
-        find(0, candidates.to_vec(), asks_of)
+    /// Takes the takers of each ask of each actor, and returns the sorted knots.
+    fn knots_of(asks: &[Vec<&[usize]>]) -> Vec<Vec<usize>> {
+        let hopeless = hopeless_asks(asks).into_iter().zip(asks);
+        let waits_for: Vec<_> = hopeless.map(|(ask, asks)| ask.map_or(&[][..], |ask| asks[ask])).collect();
+        let mut knots = knots(&waits_for);
+        knots.iter_mut().for_each(|knot| knot.sort_unstable());
+        knots.sort();
+        knots
     }
 
     #[test]
-    fn cycle_through_the_caller_is_found() {
-        assert_eq!(check(&[0], &[]), Some(vec![0]));
-        assert_eq!(check(&[1], &[(1, &[3]), (1, &[2]), (2, &[0])]), Some(vec![1, 2, 0]));
+    fn each_cycle_is_found_without_the_actors_that_wait_for_it() {
+        assert_eq!(knots_of(&[vec![&[0]]]), [[0]]);
+        let asks: [Vec<&[usize]>; 7] =
+            [vec![&[1]], vec![&[6], &[2]], vec![&[1]], vec![&[4]], vec![&[5]], vec![&[4]], vec![]];
+        assert_eq!(knots_of(&asks), [[1, 2], [4, 5]]);
     }
 
     #[test]
-    fn chains_diamonds_and_other_cycles_are_not_reported() {
-        assert_eq!(check(&[], &[]), None);
-        assert_eq!(check(&[1], &[(1, &[2]), (1, &[3]), (2, &[4]), (3, &[4])]), None);
-        assert_eq!(check(&[1], &[(1, &[2]), (2, &[1])]), None);
+    fn chains_and_diamonds_are_no_deadlock() {
+        assert!(knots_of(&[vec![&[1], &[2]], vec![&[3]], vec![&[3]], vec![]]).is_empty());
     }
 
     #[test]
-    fn pool_blocks_only_if_all_its_workers_do() {
-        assert_eq!(check(&[1, 2], &[(1, &[0])]), None);
-        assert!(check(&[1, 2], &[(1, &[0]), (2, &[0])]).is_some());
+    fn pool_is_stuck_only_if_all_its_workers_are() {
+        assert!(knots_of(&[vec![&[1, 2]], vec![&[0]], vec![]]).is_empty());
+        assert_eq!(knots_of(&[vec![&[0, 1]], vec![&[0, 1]]]), [[0, 1]]);
+        // The second worker becomes free when the cycle that it waits for has ended.
+        assert_eq!(knots_of(&[vec![&[0, 1]], vec![&[2]], vec![&[3]], vec![&[2]]]), [[2, 3]]);
     }
 
     #[test]
     fn long_cycle_needs_no_recursion() {
-        let cycle = find(0, vec![1], |actor| vec![vec![(actor + 1) % 50_000]]);
-        assert_eq!(cycle.map(|cycle| cycle.len()), Some(50_000));
+        let next: Vec<_> = (0..50_000).map(|actor| [(actor + 1) % 50_000]).collect();
+        let waits_for: Vec<_> = next.iter().map(|next| &next[..]).collect();
+        assert_eq!(knots(&waits_for).len(), 1);
+        let cycle = through(&waits_for, 7);
+        assert_eq!((cycle.len(), &cycle[..2]), (50_000, &[7, 8][..]));
     }
 }

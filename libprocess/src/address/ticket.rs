@@ -46,14 +46,11 @@ impl Drop for Placeholder {
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Stage {
+enum Stage {
     #[default]
     Queued,
     Withdrawn,
-    /// The actor with this identity runs the handler.
-    Started(usize),
-    /// The handler has returned a future, and the actor is free again.
-    Detached,
+    Started,
 }
 
 impl Ticket {
@@ -61,9 +58,7 @@ impl Ticket {
     pub(crate) fn guard<P: Process>(self: Arc<Self>, permit: Option<Permit>, job: Job<P>) -> Job<P> {
         let placeholder = self.hold(Message { job: Box::new(job), _permit: permit });
         Box::new(move |body| {
-            if let Some(job) =
-                placeholder.0.start(body.cx.identity()).and_then(|job| job.downcast::<Job<P>>().ok())
-            {
+            if let Some(job) = placeholder.0.start().and_then(|job| job.downcast::<Job<P>>().ok()) {
                 job(body);
             }
         })
@@ -80,12 +75,12 @@ impl Ticket {
         Placeholder(self)
     }
 
-    fn start(&self, actor: usize) -> Option<Box<dyn Any + Send>> {
+    fn start(&self) -> Option<Box<dyn Any + Send>> {
         let mut state = self.0.lock();
         if state.stage != Stage::Queued {
             return None;
         }
-        state.stage = Stage::Started(actor);
+        state.stage = Stage::Started;
         let message = state.message.take();
         drop(state);
         message.map(|message| message.job)
@@ -97,15 +92,7 @@ impl Ticket {
     }
 
     pub(crate) fn is_withdrawn(&self) -> bool {
-        self.stage() == Stage::Withdrawn
-    }
-
-    pub(super) fn detach(&self) {
-        self.0.lock().stage = Stage::Detached;
-    }
-
-    pub(super) fn stage(&self) -> Stage {
-        self.0.lock().stage
+        self.0.lock().stage == Stage::Withdrawn
     }
 
     /// Withdraws the message. Returns `false` if its handler has already started.
@@ -128,7 +115,7 @@ impl Ticket {
     }
 
     /// Withdraws the message and cancels the timeout.
-    pub(super) fn close(&self) {
+    pub(crate) fn close(&self) {
         self.withdraw();
         let mut state = self.0.lock();
         state.is_closed = true;

@@ -1,73 +1,145 @@
-//! An ask that may have to wait for capacity.
+//! The future of an ask through any handle.
 
 use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
-use super::{Capacity, Permit, Push};
+use parking_lot::Mutex;
+
+use super::{Capacity, Push, Refused, Sending};
 use crate::FutureError;
+use crate::address::Ticket;
 
-type Sending = Pin<Box<dyn Future<Output = Result<(), FutureError>> + Send>>;
-
-/// The future of an ask that respects a mailbox limit. It waits for capacity, sends the message, and waits for
-/// the reply.
+/// The future of [`Address::ask`](crate::Address::ask). The message is queued at once if the mailbox has capacity,
+/// and otherwise while the future is polled.
 ///
-/// It fails with [`MailboxFull`](super::MailboxFull) if the mailbox rejects the message, and is
-/// [abandoned](FutureError::Abandoned) if the actor terminates first or the message is evicted.
+/// It fails with [`MailboxFull`](super::MailboxFull) if the mailbox rejects the message, and with
+/// [`Deadlock`](crate::Deadlock) if it could never be answered. It is [abandoned](FutureError::Abandoned) if the
+/// actor terminates first or the message is evicted.
 ///
 /// # Cancel safety
 ///
 /// If it is dropped while waiting for capacity, nothing is sent. Afterward the handler runs anyway, unless
-/// [`Ask::cancel_on_drop`] was called.
+/// [`Ask::withdraw_on_drop`] or [`Ask::cancel_on_drop`] was called.
 #[must_use = "the message may not be sent until the future is polled"]
 pub struct Ask<R> {
-    /// The mutex only makes the type `Sync`, and is never locked.
-    sending: Option<parking_lot::Mutex<Sending>>,
     reply: crate::Future<R>,
-    /// Explains an abandoned reply, if the actor is started on demand.
-    mailbox: Option<Arc<dyn Capacity>>,
-    cancels: bool,
+    /// `None` if the message went straight into the unbounded mailbox of an actor.
+    route: Option<Route>,
+    on_drop: OnDrop,
+}
+
+struct Route {
+    mailbox: Arc<dyn Capacity>,
+    delivery: Delivery,
+    /// Present if a withdrawal frees the message and its place at once.
+    ticket: Option<Arc<Ticket>>,
+}
+
+enum Delivery {
+    /// The mutex only makes the type `Sync`, and is never locked.
+    WaitsForCapacity(Mutex<Sending>),
+    /// A refusal drops the message, which abandons the reply.
+    Done(Result<(), Refused<()>>),
+}
+
+/// What becomes of the handler when its caller goes away.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum OnDrop {
+    Run,
+    SkipIfQueued,
+    Cancel,
 }
 
 impl<R> Ask<R> {
-    /// `push` queues the message and returns whether it was accepted.
-    pub(crate) fn new(
-        mailbox: Arc<dyn Capacity>,
-        reply: crate::Future<R>,
-        push: impl FnOnce(Option<Permit>) -> bool + Send + 'static,
-    ) -> Self
-    where
-        R: Send + 'static,
-    {
-        mailbox.record_ask(&|| reply.probe());
-        let sending: Sending = Box::pin(async move {
-            mailbox.deliver(Box::new(push)).await.map_err(|refused| mailbox.ask_error(refused))
-        });
-        Self { sending: Some(sending.into()), reply, mailbox: None, cancels: false }
+    /// Wraps the reply to a message that needs no delivery.
+    #[inline]
+    pub(crate) fn of(reply: crate::Future<R>) -> Self {
+        Self { reply, route: None, on_drop: OnDrop::Run }
     }
 
-    /// Like [`Ask::new`], but queues the message at once if there is space.
-    pub(super) fn begin(mailbox: Arc<dyn Capacity>, reply: crate::Future<R>, push: Push) -> Self
-    where
-        R: Send + 'static,
-    {
-        let mut ask = match mailbox.deliver_now(push) {
-            // A refusal drops the message, which abandons the reply.
-            Ok(_) => {
-                mailbox.record_ask(&|| reply.probe());
-                Self { sending: None, reply, mailbox: None, cancels: false }
-            }
-            Err(push) => Self::new(Arc::clone(&mailbox), reply, push),
-        };
-        ask.mailbox = Some(mailbox);
-        ask
+    /// The reverse of [`Ask::of`].
+    #[inline]
+    pub(crate) fn into_reply(mut self) -> crate::Future<R> {
+        self.reply.take()
+    }
+
+    /// Queues a message with `push`, at once if there is space.
+    pub(crate) fn send(
+        mailbox: Arc<dyn Capacity>,
+        reply: crate::Future<R>,
+        ticket: Option<Arc<Ticket>>,
+        push: Push,
+    ) -> Self {
+        let delivery = Delivery::begin(&mailbox, push);
+        Self { reply, route: Some(Route { mailbox, delivery, ticket }), on_drop: OnDrop::Run }
+    }
+
+    /// Wraps the reply to a message that `mailbox` has already accepted or refused.
+    pub(crate) fn sent(
+        mailbox: Arc<dyn Capacity>,
+        reply: crate::Future<R>,
+        ticket: Option<Arc<Ticket>>,
+        sent: Result<(), Refused<()>>,
+    ) -> Self {
+        let delivery = Delivery::Done(sent);
+        Self { reply, route: Some(Route { mailbox, delivery, ticket }), on_drop: OnDrop::Run }
+    }
+
+    /// Makes dropping the future skip the handler if it is still queued. A handler that has started finishes.
+    pub fn withdraw_on_drop(mut self) -> Self {
+        self.on_drop = self.on_drop.max(OnDrop::SkipIfQueued);
+        self
     }
 
     /// Makes dropping the future cancel the handler, like [`Future::cancel_on_drop`](crate::Future::cancel_on_drop).
     pub fn cancel_on_drop(mut self) -> Self {
-        self.cancels = true;
+        self.on_drop = OnDrop::Cancel;
         self
+    }
+
+    /// Returns whether the reply has arrived, even if the task has to yield before it may take it.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.reply.has_ended()
+    }
+}
+
+impl Delivery {
+    fn begin(mailbox: &Arc<dyn Capacity>, push: Push) -> Self {
+        match mailbox.deliver_now(push) {
+            Ok(sent) => Self::Done(sent),
+            Err(push) => {
+                let mailbox = Arc::clone(mailbox);
+                Self::WaitsForCapacity(Mutex::new(Box::pin(async move { mailbox.deliver(push).await })))
+            }
+        }
+    }
+}
+
+impl Route {
+    /// Frees the message, if it is still queued.
+    fn close(self) {
+        if let Some(ticket) = self.ticket {
+            ticket.close();
+        }
+    }
+
+    fn poll_delivery(&mut self, cx: &mut Context<'_>) {
+        if let Delivery::WaitsForCapacity(sending) = &mut self.delivery
+            && let Poll::Ready(sent) = sending.get_mut().as_mut().poll(cx)
+        {
+            self.delivery = Delivery::Done(sent);
+        }
+    }
+
+    /// Replaces an abandoned reply with the reason, if that is known.
+    fn explain(&self, error: FutureError) -> FutureError {
+        match (&error, &self.delivery) {
+            (FutureError::Abandoned, Delivery::Done(Err(Refused::Full(())))) => self.mailbox.full_error(),
+            (FutureError::Abandoned, _) => self.mailbox.start_failure().map_or(error, FutureError::Failed),
+            _ => error,
+        }
     }
 }
 
@@ -75,31 +147,43 @@ impl<R> Future for Ask<R> {
     type Output = Result<R, FutureError>;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
-        if let Some(sending) = &mut self.sending {
-            let sent = ready!(sending.get_mut().as_mut().poll(cx));
-            self.sending = None;
-            sent?;
+        let Self { reply, route: Some(route), .. } = &mut *self else {
+            return Pin::new(&mut self.reply).poll(cx);
+        };
+        if !reply.has_ended() {
+            route.poll_delivery(cx);
         }
-        let outcome = ready!(Pin::new(&mut self.reply).poll(cx));
-        let mailbox = self.mailbox.take();
-        Poll::Ready(outcome.map_err(|error| {
-            let start_failure =
-                mailbox.filter(|_| error == FutureError::Abandoned).and_then(|it| it.start_failure());
-            start_failure.map_or(error, FutureError::Failed)
-        }))
+        if reply.has_ended() {
+            // A loop that retries a refused ask at once must let other tasks run.
+            ready!(tokio::task::coop::poll_proceed(cx)).made_progress();
+        }
+        let outcome = ready!(reply.poll_in(cx, &|| Some(Arc::downgrade(&route.mailbox) as _)));
+        let outcome = outcome.map_err(|error| route.explain(error));
+        if let Some(route) = self.route.take().filter(|_| outcome.is_err()) {
+            route.close();
+        }
+        Poll::Ready(outcome)
     }
 }
 
 impl<R> Drop for Ask<R> {
+    #[inline]
     fn drop(&mut self) {
-        if self.cancels {
-            self.reply.cancel();
+        match self.on_drop {
+            OnDrop::Run => return,
+            OnDrop::SkipIfQueued => self.reply.withdraw(),
+            OnDrop::Cancel => self.reply.cancel(),
+        }
+        // Nobody waits for the reply when the message is dropped, so it does not count as lost.
+        drop(self.reply.take());
+        if let Some(route) = self.route.take() {
+            route.close();
         }
     }
 }
 
 impl<R> fmt::Debug for Ask<R> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Ask").field("sent", &self.sending.is_none()).finish_non_exhaustive()
+        f.debug_tuple("Ask").field(&self.reply.state()).finish()
     }
 }

@@ -1,22 +1,22 @@
 //! The handle to an actor with a bounded mailbox.
 
 use std::fmt;
-use std::future::{Future as StdFuture, poll_fn};
+use std::future::Future as StdFuture;
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 
-use super::gate::{Gate, Permit};
-use super::{Ask, Bound, Bounded, Capacity, Refused, Sink};
+use super::{Ask, Bound, Bounded, Capacity, Refused, Reservation, Sink};
 use crate::pid::tell;
-use crate::runner::{Body, Job};
-use crate::runtime::{Wakeup, poll_budget};
-use crate::{AsyncHandler, Context, Exit, Future, Node, Pid, Process, Promise, Upid};
+use crate::runner::Body;
+use crate::runtime::Wakeup;
+use crate::{Address, Context, Exit, Future, Node, Pid, Process, Upid};
 
 /// A handle to an actor with a bounded mailbox.
 ///
 /// This is the [bounded](crate::bounded) counterpart of [`Pid`](crate::Pid). Cloning it is cheap, and
-/// dropping it does not stop the actor. Messages from one sender run in the order they were sent.
+/// dropping it does not stop the actor. Messages from one sender run in the order they were sent. [`Address`] has
+/// further ways to send, such as those for async handlers.
 pub struct BoundedPid<P> {
     pub(crate) bounded: Arc<Bounded<P>>,
 }
@@ -52,16 +52,7 @@ impl<P: Process> BoundedPid<P> {
     where
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     {
-        match &self.bounded.gate {
-            Gate::Permits(permits) => match permits.take() {
-                Some(permit) => self.push(permit, f),
-                None => self.refuse(f),
-            },
-            Gate::Recent(_) => {
-                let job: Job<P> = Box::new(move |body| f(&mut body.process, &mut body.cx));
-                if self.bounded.push_job(None, Wakeup::Pool, job) { Ok(()) } else { Err(Refused::Ended) }
-            }
-        }
+        self.push(<dyn Capacity>::try_reserve(&*self.bounded), f)
     }
 
     /// Sends `f` to the actor, waiting until the mailbox has capacity. Waiting senders are served in FIFO
@@ -83,89 +74,33 @@ impl<P: Process> BoundedPid<P> {
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     {
         let this = self.clone();
-        async move {
-            let Gate::Permits(permits) = &this.bounded.gate else {
-                poll_fn(|cx| poll_budget(cx)).await;
-                return this.try_tell(f);
-            };
-            match permits.wait().await {
-                Some(permit) => this.push(permit, f),
-                None => this.refuse(f),
-            }
-        }
+        async move { this.push(<dyn Capacity>::reserve(&*this.bounded).await, f) }
     }
 
-    /// Sends `f` to the actor without waiting for capacity, and returns a future of its result, like
-    /// [`Pid::ask`](crate::Pid::ask). The future is abandoned if the actor terminates first or `f` is evicted
-    /// by a newer message.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases as [`BoundedPid::try_tell`].
-    pub fn try_ask<R: Send + 'static, F>(&self, f: F) -> Result<Future<R>, Refused<F>>
-    where
-        F: FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
-    {
-        let (promise, future) = Promise::reply();
-        let sent = match &self.bounded.gate {
-            Gate::Permits(permits) => {
-                let Some(permit) = permits.take() else { return self.refuse(f) };
-                self.push(permit, |process, cx| promise.set_with(|| f(process, cx))).is_ok()
-            }
-            Gate::Recent(_) => self.try_tell(|process, cx| promise.set_with(|| f(process, cx))).is_ok(),
-        };
-        if sent { Ok(future) } else { Err(Refused::Ended) }
-    }
-
-    /// Waits until the mailbox has capacity, sends `f` to the actor, and waits for its result. Nothing is
-    /// sent until the future is first polled.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the mailbox is full and the policy is to [reject](Bound::refuse). Returns
-    /// [`Abandoned`](crate::FutureError::Abandoned) if the actor terminates before it replies or `f` is evicted by a newer
-    /// message.
+    /// Sends `f` to the actor, waiting for capacity if necessary, and returns a [future](Ask) of its result.
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Ask<R> {
-        self.sink().ask(f)
+        Address::ask(self, f)
     }
 
-    /// Like [`BoundedPid::ask`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
-    pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Ask<R> {
-        self.sink().ask_async(f)
-    }
-
-    /// Like [`BoundedPid::send`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases, but drops `f` instead of returning it.
-    pub fn send_async<F: AsyncHandler<P, ()>>(
-        &self,
-        f: F,
-    ) -> impl StdFuture<Output = Result<(), Refused<()>>> + Send + use<P, F> {
-        self.sink().send(Box::new(|body| body.cx.queue_async(None, f)))
-    }
-
-    fn sink(&self) -> Arc<dyn Sink<P>> {
-        Arc::clone(&self.bounded) as _
-    }
-
-    fn push<F>(&self, permit: Permit, f: F) -> Result<(), Refused<F>>
+    /// Queues `f` in the place that was reserved for it, or returns it with the refusal.
+    fn push<F>(&self, reserved: Reservation, f: F) -> Result<(), Refused<F>>
     where
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     {
-        let sent = tell(&*self.bounded.cell, Wakeup::Pool, move |body: &mut Body<P>| {
-            drop(permit); // A running message no longer counts as queued.
-            f(&mut body.process, &mut body.cx);
-        });
+        let sent = match reserved {
+            Err(refused) => return Err(refused.with(f)),
+            Ok(Some(permit)) => tell(&*self.bounded.cell, Wakeup::Pool, move |body: &mut Body<P>| {
+                drop(permit); // A running message no longer counts as queued.
+                f(&mut body.process, &mut body.cx);
+            }),
+            Ok(None) => {
+                self.bounded.push_job(None, Wakeup::Pool, Box::new(|body| f(&mut body.process, &mut body.cx)))
+            }
+        };
         if sent { Ok(()) } else { Err(Refused::Ended) }
-    }
-
-    fn refuse<T, F>(&self, f: F) -> Result<T, Refused<F>> {
-        Err(<dyn Capacity>::refusal(&*self.bounded).with(f))
     }
 
     /// Returns a future that completes when the actor has started, like [`Pid::started`].

@@ -11,7 +11,6 @@ use tracing::warn;
 
 use super::gate::{Gate, Pushed};
 use super::{Bound, Capacity, Consumers, Permit, Permits, Sink};
-use crate::future::Probe;
 use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, push_message, push_token};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
@@ -84,10 +83,6 @@ impl<P: Process> Bounded<P> {
 impl<P: Process> Capacity for Bounded<P> {
     fn name(&self) -> String {
         self.cell.name()
-    }
-
-    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>) {
-        self.cell.record_ask(probe);
     }
 
     fn is_closed(&self) -> bool {

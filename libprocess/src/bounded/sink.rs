@@ -6,15 +6,15 @@ use std::sync::Arc;
 
 use super::{Ask, MailboxFull, Permit, Permits, Refused};
 use crate::address::Ticket;
-use crate::future::Probe;
+use crate::future::awaited::Queue;
 use crate::mailbox::Cell;
 use crate::pid::{AnyProcess, Shared, tell};
 use crate::runner::{Body, Job};
 use crate::runtime::{Wakeup, poll_budget};
-use crate::{AsyncHandler, Context, DeadLetterReason, Failure, FutureError, Node, Process, Promise, Upid};
+use crate::{DeadLetterReason, Failure, FutureError, Node, Process, Upid};
 
 /// The part of a mailbox's interface that does not depend on the actor's type.
-pub(crate) trait Capacity: Send + Sync {
+pub(crate) trait Capacity: Queue {
     /// Returns the name of the actor, for errors.
     fn name(&self) -> String;
     /// Returns the key of a keyed actor, as `Debug` prints it.
@@ -37,8 +37,6 @@ pub(crate) trait Capacity: Send + Sync {
         None
     }
     fn count_refusal(&self) {}
-    /// Records an ask for [`watch_asks`](crate::NodeBuilder::watch_asks).
-    fn record_ask(&self, _probe: &dyn Fn() -> Option<Probe>) {}
     /// Returns the actor's node. It is unknown for a child that no supervisor has adopted yet.
     fn node(&self) -> Option<Node>;
     /// Calls `f` when such a child is adopted.
@@ -49,6 +47,23 @@ pub(crate) trait Capacity: Send + Sync {
         None
     }
 }
+
+impl<T: Capacity> Queue for T {
+    fn label(&self) -> String {
+        self.name()
+    }
+
+    fn takers(self: Arc<Self>) -> Vec<usize> {
+        let Consumers { running, expects_more } = self.consumers();
+        if expects_more { Vec::new() } else { running.iter().map(|actor| actor.identity()).collect() }
+    }
+}
+
+/// The place for one message, which is `None` if the mailbox needs no permits, or the refusal.
+pub(crate) type Reservation = Result<Option<Permit>, Refused<()>>;
+
+/// A message that waits for capacity.
+pub(crate) type Sending = Pin<Box<dyn Future<Output = Result<(), Refused<()>>> + Send>>;
 
 /// Queues a message, and returns whether it was accepted.
 pub(crate) type Push = Box<dyn FnOnce(Option<Permit>) -> bool + Send>;
@@ -72,6 +87,16 @@ pub(crate) trait Sink<P>: Capacity {
     /// Queues a job, which holds its permit until it starts. Returns `false` if the job was dropped.
     fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool;
 
+    /// Returns the mailbox for the next message, if this one only chooses among unbounded others.
+    fn choose(&self) -> Option<Arc<dyn Sink<P>>> {
+        None
+    }
+
+    /// Returns whether an ask without a timeout also goes through [`Sink::push_ask`].
+    fn wants_tickets(&self) -> bool {
+        false
+    }
+
     /// Queues an ask that its caller can withdraw.
     fn push_ask(&self, permit: Option<Permit>, ticket: Arc<Ticket>, job: Job<P>) -> bool
     where
@@ -83,7 +108,7 @@ pub(crate) trait Sink<P>: Capacity {
 
 impl dyn Capacity {
     /// Reserves space for one message without waiting.
-    pub(crate) fn try_reserve(&self) -> Result<Option<Permit>, Refused<()>> {
+    pub(crate) fn try_reserve(&self) -> Reservation {
         self.permits().map(|permits| permits.take().ok_or_else(|| self.refusal())).transpose()
     }
 
@@ -101,12 +126,18 @@ impl dyn Capacity {
     }
 
     /// Reserves space for one message, waiting if that is the mailbox's policy.
-    pub(crate) async fn reserve(&self) -> Result<Option<Permit>, Refused<()>> {
+    pub(crate) async fn reserve(&self) -> Reservation {
         let Some(permits) = self.permits() else {
             poll_fn(|cx| poll_budget(cx)).await;
             return Ok(None);
         };
-        permits.wait().await.map(Some).ok_or_else(|| self.refusal())
+        if let Some(permit) = permits.wait().await {
+            return Ok(Some(permit));
+        }
+        // A loop that retries at once must let the actor run.
+        poll_fn(|cx| poll_budget(cx)).await;
+        tokio::task::coop::consume_budget().await;
+        Err(self.refusal())
     }
 
     /// Waits for capacity and queues an ask with `push`. A graceful shutdown waits for it in the meantime.
@@ -143,21 +174,15 @@ impl dyn Capacity {
         Refused::Full(())
     }
 
-    /// Converts a refusal to the error of an ask.
-    pub(crate) fn ask_error(&self, refused: Refused<()>) -> FutureError {
-        match refused {
-            Refused::Full(()) => FutureError::Failed(MailboxFull(self.name()).into()),
-            Refused::Ended => FutureError::Abandoned,
-        }
+    /// Returns the error of an ask that this mailbox has rejected.
+    pub(super) fn full_error(&self) -> FutureError {
+        FutureError::Failed(MailboxFull(self.name()).into())
     }
 }
 
 impl<P: Process> dyn Sink<P> {
     /// Waits for capacity and queues a job.
-    pub(crate) fn send(
-        self: Arc<Self>,
-        job: Job<P>,
-    ) -> Pin<Box<dyn Future<Output = Result<(), Refused<()>>> + Send>> {
+    pub(crate) fn send(self: Arc<Self>, job: Job<P>) -> Sending {
         Box::pin(async move {
             let permit = <dyn Capacity>::reserve(&*self).await?;
             if self.push_job(permit, Wakeup::Pool, job) { Ok(()) } else { Err(Refused::Ended) }
@@ -168,34 +193,43 @@ impl<P: Process> dyn Sink<P> {
         <dyn Capacity>::reserve_for_tell(self).is_some_and(|permit| self.push_job(permit, Wakeup::Pool, job))
     }
 
-    /// Like [`Sink::ask_with`], but queues the job at once if there is space.
-    pub(crate) fn ask_now<R: Send + 'static>(
+    /// Queues a job that completes `reply`, at once if there is space.
+    pub(crate) fn ask<R>(self: Arc<Self>, reply: crate::Future<R>, job: Job<P>) -> Ask<R> {
+        match self.permits().map(|permits| permits.take()) {
+            Some(None) => {
+                let ticket = self.wants_tickets().then(Arc::<Ticket>::default);
+                let (sink, own_ticket) = (Arc::clone(&self), ticket.clone());
+                Ask::send(
+                    self,
+                    reply,
+                    ticket,
+                    Box::new(move |permit| sink.push_any_ask(permit, own_ticket, job)),
+                )
+            }
+            permit => self.ask_reserved(Ok(permit.flatten()), reply, job),
+        }
+    }
+
+    /// Like `ask`, in a place that has been reserved or refused.
+    pub(crate) fn ask_reserved<R>(
         self: Arc<Self>,
+        reserved: Reservation,
         reply: crate::Future<R>,
         job: Job<P>,
     ) -> Ask<R> {
-        Ask::begin(Arc::clone(&self) as _, reply, self.pusher(job))
+        let sink = self.choose().unwrap_or(self);
+        let ticket = sink.wants_tickets().then(Arc::<Ticket>::default);
+        let sent = reserved.and_then(|permit| {
+            sink.push_any_ask(permit, ticket.clone(), job).then_some(()).ok_or(Refused::Ended)
+        });
+        Ask::sent(sink, reply, ticket, sent)
     }
 
-    fn pusher(self: Arc<Self>, job: Job<P>) -> Push {
-        Box::new(move |permit| self.push_job(permit, Wakeup::Nearby, job))
-    }
-
-    pub(crate) fn ask<R: Send + 'static>(
-        self: Arc<Self>,
-        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
-    ) -> Ask<R> {
-        let (promise, reply) = Promise::reply();
-        self.ask_with(reply, Box::new(|body| promise.set_with(|| f(&mut body.process, &mut body.cx))))
-    }
-
-    pub(crate) fn ask_async<R: Send + 'static>(self: Arc<Self>, f: impl AsyncHandler<P, R>) -> Ask<R> {
-        let (promise, reply) = Promise::reply();
-        self.ask_with(reply, Box::new(|body| body.cx.queue_async(Some(promise), f)))
-    }
-
-    fn ask_with<R: Send + 'static>(self: Arc<Self>, reply: crate::Future<R>, job: Job<P>) -> Ask<R> {
-        Ask::new(Arc::clone(&self) as _, reply, move |permit| self.push_job(permit, Wakeup::Nearby, job))
+    fn push_any_ask(&self, permit: Option<Permit>, ticket: Option<Arc<Ticket>>, job: Job<P>) -> bool {
+        match ticket {
+            Some(ticket) => self.push_ask(permit, ticket, job),
+            None => self.push_job(permit, Wakeup::Nearby, job),
+        }
     }
 }
 
@@ -206,14 +240,6 @@ impl<P: Process> Capacity for Cell<Shared, Body<P>> {
 
     fn is_closed(&self) -> bool {
         Cell::is_closed(self)
-    }
-
-    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>) {
-        if let Some(asks) = self.node.asks()
-            && let Some(probe) = probe()
-        {
-            asks.note(self, probe);
-        }
     }
 
     fn node(&self) -> Option<Node> {

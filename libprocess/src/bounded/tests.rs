@@ -52,14 +52,13 @@ async fn full_mailbox_returns_the_message() {
     let refused = held.pid.send(job(3)).await.unwrap_err();
     assert!(matches!(refused, Refused::Full(_)), "{refused}");
     assert!(held.pid.try_tell(job(4)).is_err());
-    assert!(held.pid.try_ask(|_worker, _cx| ()).is_err());
     assert!(matches!(held.pid.ask(|_worker, _cx| ()).await, Err(FutureError::Failed(_))));
-    assert_eq!(held.pid.refused(), 4);
+    assert_eq!(held.pid.refused(), 3);
     drop(held.release);
     held.clock.settle().await;
     held.pid.try_tell(refused.into_inner().unwrap()).unwrap();
     held.clock.settle().await;
-    let jobs = held.pid.try_ask(|worker, _cx| worker.jobs.clone()).unwrap();
+    let jobs = held.pid.ask(|worker, _cx| worker.jobs.clone());
     assert_eq!(jobs.await.unwrap(), [1, 2, 3]);
 }
 
@@ -101,7 +100,7 @@ async fn waiting_senders_fail_when_the_process_terminates() {
 #[tokio::test]
 async fn newest_message_evicts_the_oldest() {
     let held = held(Bound::drop_oldest(3)).await;
-    let lost = held.pid.try_ask(|_worker, _cx| ()).unwrap();
+    let lost = held.pid.ask(|_worker, _cx| ());
     for number in 1..=5 {
         held.pid.try_tell(job(number)).unwrap();
     }
@@ -118,14 +117,14 @@ async fn newest_message_evicts_the_oldest() {
 #[tokio::test]
 async fn termination_drops_queued_messages() {
     let held = held(Bound::drop_oldest(3)).await;
-    let lost: Vec<_> = (0..3).map(|_| held.pid.try_ask(|_worker, _cx| ()).unwrap()).collect();
+    let lost: Vec<_> = (0..3).map(|_| held.pid.ask(|_worker, _cx| ())).collect();
     held.pid.terminate();
     drop(held.release);
     for lost in lost {
         assert_eq!(lost.await, Err(FutureError::Abandoned));
     }
     held.pid.wait().await.unwrap();
-    assert!(matches!(held.pid.try_ask(|_worker, _cx| ()), Err(Refused::Ended)));
+    assert!(matches!(held.pid.try_tell(job(1)), Err(Refused::Ended)));
 }
 
 #[tokio::test]

@@ -5,6 +5,7 @@ use std::pin::pin;
 use std::task::Poll;
 
 use super::Context;
+use crate::future::awaited::Holder;
 use crate::mailbox::HandlerFuture;
 use crate::runner::Body;
 use crate::{Future, Process, Promise, trace};
@@ -12,8 +13,8 @@ use crate::{Future, Process, Promise, trace};
 /// An async closure or function that takes the actor and its context, and whose future is `Send`.
 ///
 /// The handler has exclusive access to the actor until it returns. Other messages wait in the mailbox, but no
-/// thread is blocked. It must not await an ask to its own actor, directly or through others: that deadlocks,
-/// or fails if the asks have a [timeout](crate::Address::ask_timeout).
+/// thread is blocked. If it awaits an ask to its own actor, directly or through others, one of those asks
+/// fails with a [`Deadlock`](crate::Deadlock).
 ///
 /// Like a tokio task, a handler yields from time to time if the channels, sockets and futures that it awaits are
 /// always ready.
@@ -99,7 +100,7 @@ impl<P: Process> Context<P> {
     /// async handler must not await it, because `f` starts only after that handler has returned.
     #[doc(alias = "wait")]
     pub fn continue_async<R: Send + 'static>(&mut self, f: impl AsyncHandler<P, R>) -> Future<R> {
-        let (promise, future) = Promise::pair();
+        let (promise, future) = Promise::held_by(Holder::Mailbox(self.identity()));
         self.queue_async(Some(promise), f);
         future
     }
@@ -119,6 +120,9 @@ impl<P: Process> Context<P> {
         arguments: A,
     ) {
         self.queue_boxed(Box::new(move |body| {
+            if reply.as_ref().is_some_and(Promise::is_canceled) {
+                return Box::pin(std::future::ready(Ok(())));
+            }
             replying(f.invoke(&mut body.process, &mut body.cx, arguments), reply)
         }));
     }
@@ -129,17 +133,6 @@ impl<P: Process> Context<P> {
         }
         self.extra().handlers.queued.push_back(handler);
         self.own.lifecycle.interrupt();
-    }
-
-    /// Calls `f` after the async handlers that are queued now, or at once if there are none.
-    pub(crate) fn after_async_handlers(&mut self, f: impl FnOnce() + Send + 'static) {
-        if self.extra.as_ref().is_none_or(|extra| extra.handlers.queued.is_empty()) {
-            return f();
-        }
-        self.queue_boxed(Box::new(move |_| {
-            f();
-            Box::pin(std::future::ready(Ok(())))
-        }));
     }
 
     pub(crate) fn next_async_handler(&mut self) -> Option<QueuedHandler<P>> {

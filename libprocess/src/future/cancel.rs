@@ -36,6 +36,13 @@ impl<T> Future<T> {
         CancelOnDrop(self)
     }
 
+    /// Makes the actor skip the handler of this reply, unless it has started.
+    pub(crate) fn withdraw(&self) {
+        if let Some(shared) = &self.shared {
+            shared.canceled.store(true, Ordering::Relaxed);
+        }
+    }
+
     /// Discards the future on behalf of a consumer that is gone.
     pub(crate) fn cancel(&self) {
         if let Some(shared) = &self.shared {
@@ -77,7 +84,7 @@ impl<T> Drop for CancelOnDrop<T> {
 }
 
 impl<T> Promise<T> {
-    /// Returns `true` if the consumer has dropped a [`CancelOnDrop`].
+    /// Returns `true` if the ask has been withdrawn or canceled, so that its handler must not start.
     #[inline]
     pub(crate) fn is_canceled(&self) -> bool {
         self.shared.canceled.load(Ordering::Relaxed)
@@ -91,6 +98,8 @@ impl<T> Promise<T> {
         }
     }
 
+    /// Called by the async handler that fulfills this promise, in the poll in which it first waits. This also tells
+    /// the deadlock detector that the handler has started, and on which actor.
     pub(crate) fn wake_on_discard(&self, waker: Waker) {
         self.shared.add_hook(Hook::Wake(waker));
     }

@@ -84,6 +84,7 @@ impl<T: Send + 'static> Future<T> {
     /// # });
     /// ```
     #[must_use = "use `on_any` if you only need a callback on the outcome"]
+    #[doc(hidden)] // For ports of C++ libprocess code. An `async` block does this with `match`.
     pub fn recover(self, f: impl FnOnce(FutureError) -> Future<T> + Send + 'static) -> Future<T> {
         self.chain(|outcome, promise| match outcome {
             Ok(value) => promise.set(value),
@@ -103,6 +104,7 @@ impl<T: Send + 'static> Future<T> {
     /// # });
     /// ```
     #[must_use = "use `on_any` if you only need a callback on the outcome"]
+    #[doc(hidden)] // For ports of C++ libprocess code. An `async` block does this with `match`.
     pub fn repair(self, f: impl FnOnce(Failure) -> Future<T> + Send + 'static) -> Future<T> {
         self.chain(|outcome, promise| match outcome {
             Err(FutureError::Failed(failure)) => promise.continue_with(f(failure)),
@@ -122,6 +124,7 @@ impl<T: Send + 'static> Future<T> {
     /// assert!(!promise.discard_requested());
     /// ```
     #[must_use = "this consumes the original future and returns a new one"]
+    #[doc(hidden)] // For ports of C++ libprocess code.
     pub fn undiscardable(self) -> Future<T> {
         let (promise, future) = Promise::pair();
         self.on_any(move |outcome| promise.complete(outcome));

@@ -1,9 +1,12 @@
 //! Discard requests and their hooks. Nothing here is generic over the future's value.
 
 use std::sync::Weak;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Waker;
 
-use super::nesting;
+use super::awaited::Tracking;
+use super::waiters::Waiters;
+use super::{Failure, nesting};
 
 /// The state of a future's discard request.
 pub(super) enum Discard {
@@ -41,6 +44,14 @@ impl Discard {
         matches!(self, Self::Hook(_) | Self::Hooks(_)).then(|| std::mem::replace(self, Self::NoHooks))
     }
 
+    /// Returns the future that requests are forwarded to, if they have no other effect.
+    pub(super) fn only_upstream(&self) -> Option<Upstream> {
+        match self {
+            Self::Hook(Hook::Upstream(upstream)) => Some(upstream.clone()),
+            _ => None,
+        }
+    }
+
     /// Runs the hooks.
     pub(super) fn run(self) {
         match self {
@@ -73,9 +84,9 @@ impl Hook {
     }
 }
 
-/// A weak handle to the future that discard requests are forwarded to.
+/// A weak handle to a future that something else depends on, such as the one that discard requests are forwarded to.
 #[derive(Clone)]
-pub(crate) struct Upstream(pub(super) Weak<dyn RequestDiscard>);
+pub(crate) struct Upstream(pub(super) Weak<dyn AnyFuture>);
 
 impl Upstream {
     pub(crate) fn discard(&self) {
@@ -90,9 +101,35 @@ impl Upstream {
             shared.lose_interest();
         }
     }
+
+    /// Calls `f` under the future's lock, if it is pending.
+    pub(super) fn inspect<R>(&self, f: impl FnOnce(Pending<'_>) -> R) -> Option<R> {
+        let mut f = Some(f);
+        let mut result = None;
+        self.0.upgrade()?.inspect(&mut |pending| result = f.take().map(|f| f(pending)));
+        result
+    }
 }
 
-pub(super) trait RequestDiscard: Send + Sync {
+/// The shared state of a future, without the type of its value.
+pub(super) trait AnyFuture: Send + Sync {
     fn request_discard(&self);
     fn lose_interest(&self);
+    fn fail(&self, failure: Failure);
+    fn inspect(&self, f: &mut dyn FnMut(Pending<'_>));
+}
+
+/// The locked state of a pending future.
+pub(super) struct Pending<'a> {
+    pub(super) tracking: &'a mut Tracking,
+    pub(super) waiters: &'a Waiters,
+    pub(super) discard: &'a Discard,
+    pub(super) canceled: &'a AtomicBool,
+}
+
+impl Pending<'_> {
+    /// Makes the actor skip the handler of this reply, unless it has started.
+    pub(super) fn withdraw(&self) {
+        self.canceled.store(true, Ordering::Relaxed);
+    }
 }

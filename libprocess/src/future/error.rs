@@ -54,6 +54,17 @@ pub enum FutureError {
     Abandoned,
 }
 
+impl FutureError {
+    /// Returns the error with which the operation failed if it is an `E`, such as a [`Deadlock`](crate::Deadlock) or a
+    /// [`MailboxFull`](crate::bounded::MailboxFull).
+    pub fn downcast_ref<E: Error + 'static>(&self) -> Option<&E> {
+        match self {
+            Self::Failed(failure) => failure.error().downcast_ref(),
+            Self::Discarded | Self::Abandoned => None,
+        }
+    }
+}
+
 impl fmt::Display for FutureError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -35,6 +35,7 @@ impl<T> Promise<T> {
     /// # Cancel safety
     ///
     /// Dropping the returned future before it completes abandons the promise.
+    #[doc(hidden)] // For code that passes promises around. Other code uses `Node::run`.
     pub async fn fulfil<F: StdFuture<Output = T>>(self, future: F) {
         match self.until_discarded(future).await {
             Some(value) => self.set(value),
@@ -53,6 +54,7 @@ impl<T> Promise<T> {
     /// assert!(text.await.unwrap_err().to_string().contains("No such file"));
     /// # });
     /// ```
+    #[doc(hidden)] // For code that passes promises around. Other code uses `Node::run`.
     pub async fn try_fulfil<F, E>(self, future: F)
     where
         F: StdFuture<Output = Result<T, E>>,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::awaited::Holder;
 use super::discard::Upstream;
 use super::shared::Shared;
 use super::{Failure, Future, FutureError, Outcome};
@@ -62,11 +63,6 @@ impl<T> Promise<T> {
     #[must_use]
     pub fn watching() -> (Self, Future<T>) {
         Self::sharing(Shared::watching())
-    }
-
-    /// Creates a promise and a future whose discard requests are forwarded to `upstream`.
-    pub(crate) fn following(upstream: Option<Upstream>) -> (Self, Future<T>) {
-        Self::sharing(upstream.map_or_else(Shared::pending, Shared::following))
     }
 
     fn sharing(shared: Shared<T>) -> (Self, Future<T>) {
@@ -144,6 +140,30 @@ impl<T> Promise<T> {
 }
 
 impl<T: Send + 'static> Promise<T> {
+    /// Creates a promise and a future whose discard requests are forwarded to `upstream`.
+    pub(crate) fn following(upstream: Option<Upstream>) -> (Self, Future<T>) {
+        Self::sharing(upstream.map_or_else(Shared::pending, Shared::following))
+    }
+
+    /// Creates the promise and the future of a handler's result, which take part in deadlock detection.
+    #[inline]
+    pub(crate) fn held_by(holder: Holder) -> (Self, Future<T>) {
+        Self::sharing(Shared::held_by(holder))
+    }
+
+    /// Creates the promise and the future of the reply to a local ask.
+    #[inline]
+    pub(crate) fn ask(holder: Holder) -> (Self, Future<T>) {
+        let mut shared = Shared::held_by(holder);
+        *shared.is_reply.get_mut() = true;
+        Self::sharing(shared)
+    }
+
+    /// Returns a weak handle to the future.
+    pub(crate) fn downgrade(&self) -> Upstream {
+        self.shared.upstream()
+    }
+
     /// Completes this promise with the outcome of `future`, and forwards discard requests to `future`.
     ///
     /// ```

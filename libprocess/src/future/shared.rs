@@ -8,9 +8,10 @@ use std::task::{Poll, Waker};
 
 use parking_lot::Mutex;
 
-use super::discard::{Discard, Hook, RequestDiscard, Upstream};
+use super::awaited::{self, Holder, Queue, Tracking};
+use super::discard::{AnyFuture, Discard, Hook, Pending, Upstream};
 use super::waiters::{Completion, Handle, Waiters};
-use super::{FutureError, FutureState, Outcome, nesting};
+use super::{Failure, FutureError, FutureState, Outcome, nesting};
 
 /// The cell that passes an outcome from a promise to its consumer.
 pub(super) struct Shared<T> {
@@ -19,18 +20,22 @@ pub(super) struct Shared<T> {
     ended: AtomicBool,
     /// Whether a discard has been requested. Readable without the lock.
     discarded: AtomicBool,
-    /// Whether that request came from a dropped [`CancelOnDrop`](super::CancelOnDrop).
+    /// Whether the handler that produces the outcome is skipped if it has not started.
     pub(super) canceled: AtomicBool,
     /// Whether this is the reply to an ask or request.
     pub(super) is_reply: AtomicBool,
     /// The number of future handles created so far. Each handle registers its waker under its own number.
     handles: AtomicU32,
+    /// Present if the outcome may depend on an ask. It is [`Shared::upstream`], which needs a bound on `T` that a poll
+    /// does not have.
+    erase: Option<fn(&Arc<Self>) -> Upstream>,
 }
 
 struct State<T> {
     progress: Progress<T>,
     waiters: Waiters,
     discard: Discard,
+    tracking: Tracking,
 }
 
 /// All variants before [`Progress::Ended`] are pending states.
@@ -56,7 +61,7 @@ fn call_nested<T: 'static>(consumer: Consumer<T>, outcome: Outcome<T>) {
     nesting::run(move || consumer(outcome));
 }
 
-impl<T: Send> RequestDiscard for Shared<T> {
+impl<T: Send> AnyFuture for Shared<T> {
     fn request_discard(&self) {
         Shared::request_discard(self);
     }
@@ -70,6 +75,18 @@ impl<T: Send> RequestDiscard for Shared<T> {
                 Shared::request_discard(self);
             }
             _ => {}
+        }
+    }
+
+    fn fail(&self, failure: Failure) {
+        self.complete(Err(FutureError::Failed(failure)));
+    }
+
+    fn inspect(&self, f: &mut dyn FnMut(Pending<'_>)) {
+        let mut state = self.state.lock();
+        if state.is_pending() {
+            let State { tracking, waiters, discard, .. } = &mut *state;
+            f(Pending { tracking, waiters, discard, canceled: &self.canceled });
         }
     }
 }
@@ -108,22 +125,20 @@ impl<T> Shared<T> {
         Self::new(Progress::Ended(outcome), Discard::NoHooks, true)
     }
 
-    pub(super) fn following(upstream: Upstream) -> Self {
-        Self::new(Progress::Awaited, Discard::Hook(Hook::Upstream(upstream)), false)
-    }
-
     pub(super) fn watching() -> Self {
         Self::new(Progress::Awaited, Discard::Ends, false)
     }
 
     fn new(progress: Progress<T>, discard: Discard, ended: bool) -> Self {
+        let tracking = Tracking::new(Holder::Upstream);
         Self {
-            state: Mutex::new(State { progress, waiters: Waiters::None, discard }),
+            state: Mutex::new(State { progress, waiters: Waiters::None, discard, tracking }),
             ended: AtomicBool::new(ended),
             discarded: AtomicBool::new(false),
             canceled: AtomicBool::new(false),
             is_reply: AtomicBool::new(false),
             handles: AtomicU32::new(1),
+            erase: None,
         }
     }
 
@@ -199,6 +214,10 @@ impl<T> Shared<T> {
         if !state.is_pending() {
             return drop(state); // Unlock before dropping the hook.
         }
+        if matches!(hook, Hook::Wake(_)) {
+            // An async handler adds this hook when it first waits.
+            state.tracking.note_handler();
+        }
         let requested = matches!(state.discard, Discard::Requested);
         let rejected = state.discard.add(hook);
         drop(state); // Unlock before running or dropping the hook.
@@ -218,14 +237,23 @@ impl<T> Shared<T> {
     }
 
     /// Takes the outcome, or registers `waker` for `handle`, replacing its previous waker.
-    pub(super) fn take_or_wait(&self, handle: Handle, waker: &Waker) -> Poll<Outcome<T>> {
+    pub(super) fn take_or_wait(
+        self: &Arc<Self>,
+        handle: Handle,
+        waker: &Waker,
+        queue: &dyn Fn() -> Option<Weak<dyn Queue>>,
+    ) -> Poll<Outcome<T>> {
         let mut state = self.state.lock();
         if let Some(outcome) = state.take() {
             return Poll::Ready(outcome);
         }
         // Dropping a waker runs user code, so the previous one is dropped outside the lock.
         let _earlier = state.waiters.set_waker(handle, waker);
+        let news = state.tracking.note_poll();
         drop(state);
+        if let Some((news, erase)) = news.zip(self.erase) {
+            awaited::record(news, erase(self), queue());
+        }
         Poll::Pending
     }
 
@@ -254,6 +282,19 @@ impl<T> Shared<T> {
 }
 
 impl<T: Send + 'static> Shared<T> {
+    #[inline]
+    pub(super) fn held_by(holder: Holder) -> Self {
+        let mut shared = Self { erase: Some(Self::upstream), ..Self::pending() };
+        shared.state.get_mut().tracking.holder = holder;
+        shared
+    }
+
+    pub(super) fn following(upstream: Upstream) -> Self {
+        let mut shared = Self::held_by(Holder::Upstream);
+        shared.state.get_mut().discard = Discard::Hook(Hook::Upstream(upstream));
+        shared
+    }
+
     /// Calls `consumer` with the outcome, immediately or on completion. `this` is `None` once the outcome has
     /// been taken.
     pub(super) fn on_any(this: Option<Arc<Self>>, consumer: Consumer<T>) {

@@ -52,6 +52,14 @@ impl Waiters {
         }
     }
 
+    pub(super) fn tasks(&self) -> Vec<Waker> {
+        match self {
+            Self::None => Vec::new(),
+            Self::Task(_, waker) => vec![waker.clone()],
+            Self::Several(several) => several.tasks.iter().map(|(_, waker)| waker.clone()).collect(),
+        }
+    }
+
     pub(super) fn add_callback(&mut self, abandon: Abandon) {
         self.several().callbacks.push(abandon);
     }

@@ -1,4 +1,4 @@
-//! Messages and replies: async handlers, timeouts, retries and cancellation.
+//! Messages and replies: async handlers, timeouts, retries, deadlocks and cancellation.
 //!
 //! # Request and reply
 //!
@@ -103,15 +103,25 @@
 //! # }).unwrap();
 //! ```
 //!
-//! Two async handlers that wait for each other's actors would deadlock. If they use asks with a timeout, the one that
-//! closes the cycle fails at once with an [error that names the actors](crate::TimedAskErrorKind::Cycle). A cycle that
-//! includes a plain ask, a task or a [remote call](super::remote#remote-calls) ends at the timeout instead.
+//! # Deadlocks
+//!
+//! An async handler holds its actor, so two that await asks to each other's actors could never finish. The node finds
+//! such a cycle within 100 milliseconds, through any kind of handle and in start and stop hooks. One of the asks fails
+//! with a [`Deadlock`](crate::Deadlock) that names the actors, its handler never runs, and all actors go on. To avoid the
+//! cycle, let one side `tell`, or wait in a [task](super::tasks).
+//!
+//! The node sees only asks among its own actors that a handler awaits itself. Use a timeout if a cycle can pass through
+//! a task, a channel, a `send` to a full mailbox, another node, or a key that waits for
+//! [room to start](crate::keyed::KeyedBuilder::max_active).
 //!
 //! # Cancellation
 //!
-//! A plain ask runs even if its future is dropped, and a timeout leaves a started handler to finish. Add
-//! [`cancel_on_drop`](crate::Future::cancel_on_drop) to have a timeout, a `select!` or a disconnecting client cancel it. This
-//! works for every [`Future`](crate::Future), including the calls of `libprocess-grpc`.
+//! A handler that has started finishes, even if its caller times out, loses a `select!` or disconnects. A queued handler
+//! runs too, unless the ask has a timeout, comes through a [tower service](crate::ActorService), or is marked with
+//! [`withdraw_on_drop`](crate::bounded::Ask::withdraw_on_drop).
+//!
+//! Add [`cancel_on_drop`](crate::Future::cancel_on_drop) to interrupt a handler when its caller goes away. This works for
+//! every [`Future`](crate::Future), including the calls of `libprocess-grpc`.
 //!
 //! ```
 //! # use std::time::Duration;

@@ -11,11 +11,11 @@ use std::time::Duration;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tracing::warn;
 
-use super::asks::Asks;
 use super::dead_letters::DeadLetters;
 use super::server::{self, Listener, Server};
 use super::table::Table;
 use super::{Inner, Node, WeakNode};
+use crate::address::Detector;
 use crate::clock::is_time_paused;
 use crate::group::Groups;
 use crate::runtime::{Handlers, Runtime, Scheduler, Tasks, Threads};
@@ -50,7 +50,6 @@ pub struct NodeBuilder {
     hostname: Option<String>,
     clock: Option<Clock>,
     scheduler: Option<CustomScheduler>,
-    asks_timeout: Option<Duration>,
     handlers: Handlers,
     tokio_time: bool,
     runtime_shutdown_timeout: Duration,
@@ -79,7 +78,6 @@ impl Default for NodeBuilder {
             hostname: None,
             clock: None,
             scheduler: None,
-            asks_timeout: None,
             handlers: Handlers::Async,
             tokio_time: false,
             runtime_shutdown_timeout: RUNTIME_SHUTDOWN_TIMEOUT,
@@ -172,20 +170,6 @@ impl NodeBuilder {
         self
     }
 
-    /// Enables deadlock detection: logs a warning if actors wait for each other's replies in a cycle for
-    /// longer than `timeout`. Unless one of them is answered some other way, none will ever get its reply.
-    /// `/__processes__` then also shows which actors each actor is waiting for, and any cycle that it is part
-    /// of.
-    ///
-    /// Only [asks](crate::Pid::ask) that are made from a handler and whose result is still wanted are
-    /// tracked. Asks from futures passed to [`Context::run`](crate::Context::run) and replies to wire
-    /// messages are not. Detection adds a small cost to each ask and is intended for tests and debugging.
-    #[doc(alias = "deadlock")]
-    pub fn watch_asks(mut self, timeout: Duration) -> Self {
-        self.asks_timeout = Some(timeout);
-        self
-    }
-
     /// Starts the node. It listens on its address and serves the built-in endpoints (`/metrics`,
     /// `/metrics/snapshot`, `/help`, `/__processes__`). Without the `http` feature it does neither.
     ///
@@ -262,7 +246,7 @@ impl NodeBuilder {
             drain: Default::default(),
             store_hold: Default::default(),
             managers: Default::default(),
-            asks: self.asks_timeout.map(Asks::new),
+            deadlocks: Detector::default(),
             numbers: AtomicU64::new(0),
             abandoned: AtomicBool::new(false),
             essential_failure: Default::default(),

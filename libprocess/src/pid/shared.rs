@@ -13,6 +13,7 @@ use once_cell::race::OnceBox;
 use parking_lot::{Mutex, MutexGuard};
 use tracing::error;
 
+use crate::address::waits::Waiter;
 use crate::mailbox::{self, Cell};
 use crate::node::Number;
 use crate::node::StoreRole;
@@ -60,6 +61,7 @@ pub(super) struct Extra {
     /// A [`StoreRole`], or 0.
     store_role: AtomicU8,
     transitions: OnceBox<Transitions>,
+    waiter: OnceLock<Arc<Waiter>>,
 }
 
 /// The links, waiters and exit hooks attached to an actor.
@@ -336,6 +338,11 @@ impl Shared {
     #[inline]
     pub(crate) fn transitions(&self) -> Option<&Transitions> {
         self.extra.get()?.transitions.get()
+    }
+
+    /// Returns the actor's entry for the deadlock detector, which is set when a handler first waits for an ask.
+    pub(crate) fn waiter(&self) -> &OnceLock<Arc<Waiter>> {
+        &self.extra().waiter
     }
 
     /// Call this before the actor's start has finished.

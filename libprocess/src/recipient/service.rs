@@ -6,15 +6,14 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
 use super::Recipient;
-use crate::bounded::{Permit, Refused};
-use crate::{CancelOnDrop, FutureError, Promise};
-
-type Reservation = Result<Option<Permit>, Refused<()>>;
+use crate::FutureError;
+use crate::bounded::{Ask, Reservation};
 
 /// An actor's handler as a `tower::Service`, created by [`Recipient::into_service`].
 ///
 /// `poll_ready` reserves space in a bounded mailbox, so tower's load shedding and balancing see its
-/// backpressure, and fails once the actor has terminated. Dropping a response future cancels the handler.
+/// backpressure, and fails once the actor has terminated. Dropping a response future, as a timeout layer or a
+/// disconnecting client does, skips a handler that is still queued. One that has started finishes.
 pub struct ActorService<M, R> {
     recipient: Recipient<M, R>,
     reserving: Option<Pin<Box<dyn Future<Output = Reservation> + Send + Sync>>>,
@@ -46,7 +45,7 @@ impl<M, R> Recipient<M, R> {
 impl<M, R> tower_service::Service<M> for ActorService<M, R> {
     type Response = R;
     type Error = FutureError;
-    type Future = CancelOnDrop<R>;
+    type Future = Ask<R>;
 
     fn poll_ready(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), FutureError>> {
         if self.recipient.mailbox.is_closed() {
@@ -65,13 +64,8 @@ impl<M, R> tower_service::Service<M> for ActorService<M, R> {
     }
 
     fn call(&mut self, request: M) -> Self::Future {
-        let Recipient { mailbox, deliver } = &self.recipient;
-        let (promise, response) = Promise::reply();
-        match self.reserved.take().unwrap_or_else(|| mailbox.try_reserve()) {
-            Ok(permit) => _ = deliver(permit, request, Some(promise.into())),
-            Err(refused) => promise.complete(Err(mailbox.ask_error(refused))),
-        }
-        response.cancel_on_drop()
+        let reserved = self.reserved.take().unwrap_or_else(|| self.recipient.mailbox.try_reserve());
+        self.recipient.handler.ask_reserved(reserved, request).withdraw_on_drop()
     }
 }
 

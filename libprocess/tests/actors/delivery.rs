@@ -73,7 +73,7 @@ async fn topic_respects_the_limit_of_each_subscriber() {
 }
 
 #[tokio::test]
-async fn service_is_ready_only_with_capacity_and_cancels_dropped_calls() {
+async fn service_is_ready_only_with_capacity_and_finishes_dropped_calls() {
     let (clock, node) = paused().await;
     let table = node.spawn_bounded(Table::default(), Bound::wait(1));
     let mut service = Recipient::new_async(&table, Table::insert).into_service();
@@ -82,7 +82,8 @@ async fn service_is_ready_only_with_capacity_and_cancels_dropped_calls() {
     assert!(service.clone().ready().now_or_never().is_none());
     let unreserved = service.call(3).await;
     assert!(matches!(unreserved, Err(FutureError::Failed(failure)) if failure.error().is::<MailboxFull>()));
+    clock.settle().await;
     drop(first);
-    clock.advance(SECOND).await;
-    assert_eq!((second.await, table.ask(Table::rows).await), (Ok(()), Ok(vec![2])));
+    clock.advance(2 * SECOND).await;
+    assert_eq!((second.await, table.ask(Table::rows).await), (Ok(()), Ok(vec![1, 2])));
 }

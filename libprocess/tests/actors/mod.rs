@@ -2,6 +2,7 @@
 
 mod added_children;
 mod blocking;
+mod deadlocks;
 mod delivery;
 mod handlers;
 mod keyed_shutdown;
@@ -22,7 +23,7 @@ mod with_tokio;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use libprocess::{Clock, Context, Failure, Node, Pid, Process, Time};
+use libprocess::{Address, Clock, Context, Failure, Node, Pid, Process, Time};
 
 pub(crate) const SECOND: Duration = Duration::from_secs(1);
 

@@ -119,7 +119,7 @@ type Relayed = Result<(), TimedAskError>;
 
 #[tokio::test]
 async fn cycle_of_asks_is_an_error_that_names_the_actors() {
-    let (_, node) = paused().await;
+    let (clock, node) = paused().await;
     let [a, b, c] = ["a", "b", "c"].map(|id| node.spawn_as(id, Table::default()).unwrap());
     for (path, expected) in [
         (vec![&a, &a], "a -> a"),
@@ -127,12 +127,12 @@ async fn cycle_of_asks_is_an_error_that_names_the_actors() {
         (vec![&a, &b, &c, &a], "c -> a -> b -> c"),
         (vec![&a, &b, &c, &b], "c -> b -> c"),
     ] {
-        let error = relay(path.into_iter().cloned().collect()).await.unwrap_err();
+        let relayed = node.run(relay(path.into_iter().cloned().collect()));
+        clock.advance(SECOND).await;
+        let error = relayed.await.unwrap().unwrap_err();
+        assert!(!error.handler_may_have_run());
         let TimedAskErrorKind::Cycle(actors) = error.kind() else { panic!("{error}") };
-        // Either end of a cycle can be the last to wait.
-        let mut ids: Vec<_> = actors.iter().map(|actor| actor.split_once('@').unwrap().0).collect();
-        let first = ids.iter().position(|id| expected.starts_with(id)).unwrap();
-        ids.rotate_left(first);
+        let ids: Vec<_> = actors.iter().map(|actor| actor.split_once('@').unwrap().0).collect();
         assert_eq!(format!("{} -> {}", ids.join(" -> "), ids[0]), expected);
         assert!(error.to_string().contains("the asks form a cycle: "), "{error}");
     }
@@ -140,15 +140,17 @@ async fn cycle_of_asks_is_an_error_that_names_the_actors() {
 }
 
 #[tokio::test]
-async fn cycle_is_found_through_keyed_actors_and_across_nodes() {
-    let ((_, node), (_, other)) = (paused().await, paused().await);
+async fn cycle_is_found_through_keyed_actors() {
+    let (clock, node) = paused().await;
     let accounts = Keyed::builder(HOUR, |_| Table::default()).spawn(&node);
-    let bank = other.spawn(Table::default());
+    let bank = node.spawn(Table::default());
     let account = accounts.get(1);
     let asked = accounts.get(1).ask_async_timeout(HOUR, async move |_, _| {
         bank.ask_async_timeout(HOUR, async move |_, _| account.ask_timeout(HOUR, Table::rows).await).await?
     });
-    let (kind, _) = facts(asked.await.unwrap());
+    let asked = node.run(asked);
+    clock.advance(SECOND).await;
+    let (kind, _) = facts(asked.await.unwrap().unwrap());
     let TimedAskErrorKind::Cycle(actors) = &kind else { panic!("{kind}") };
     assert!(actors.len() == 2 && actors.contains(&"process 1".to_owned()), "{kind}");
 }
@@ -189,6 +191,7 @@ async fn asks_that_can_make_progress_are_not_a_cycle() {
         let pool = Pool::builder(size, Table::default).spawn(&node);
         let own = pool.clone();
         let asked = pool.ask_async_timeout(HOUR, async move |_, _| own.ask_timeout(HOUR, Table::rows).await);
+        clock.advance(SECOND).await;
         assert_eq!(asked.await.unwrap().is_ok(), is_ok);
     }
 }

@@ -6,7 +6,8 @@ use libprocess::bounded::Bound;
 use libprocess::keyed::Keyed;
 use libprocess::pool::Pool;
 use libprocess::supervision::{Backoff, ChildSpec, Strategy, Supervisor};
-use libprocess::{Address, TimedAskErrorKind};
+use libprocess::{Address, Future, Recipient, TimedAskErrorKind};
+use tower::ServiceExt;
 
 use super::*;
 
@@ -20,6 +21,7 @@ macro_rules! check_verbs {
         table.tell_async(async |table, _| table.0.push(2));
         assert_eq!(table.ask(Table::rows).await, Ok(vec![1, 2]));
         assert_eq!(table.ask_async(async |table, _| table.0.len()).await, Ok(2));
+        assert_eq!(table.ask_future(|table, _| Future::ready(table.0.len())).await, Ok(2));
         assert_eq!(table.ask_timeout(MINUTE, |table, _| table.0.len()).await, Ok(2));
     }};
 }
@@ -95,6 +97,49 @@ async fn loop_over_refused_asks_lets_other_tasks_run() {
         table.ask_timeout(SECOND, |_, _| ()).await.unwrap_err();
     }
     assert!(other.is_finished());
+    let other = tokio::spawn(async {});
+    for _ in 0..1000 {
+        table.ask(|_, _| ()).await.unwrap_err();
+    }
+    assert!(other.is_finished());
+    let other = tokio::spawn(async {});
+    for _ in 0..1000 {
+        table.send(|_, _| ()).await.unwrap_err();
+    }
+    assert!(other.is_finished());
+}
+
+/// Gives up on `ask` half way through its handler.
+async fn give_up(node: &Node, ask: impl std::future::Future<Output: Send> + Send + 'static) {
+    let clock = node.clock().clone();
+    let is_late = node.run(async move { clock.timeout(SECOND / 2, ask).await.is_none() });
+    node.clock().advance(2 * SECOND).await;
+    assert_eq!(is_late.await, Ok(true));
+}
+
+async fn check_started_handlers_finish(node: &Node, table: impl Address<Table>) {
+    let insert = Recipient::new_async(&table, async |table, cx, row| table.insert(cx, row).await);
+    give_up(node, table.ask_async(async |table, cx| table.insert(cx, 1).await)).await;
+    give_up(node, table.ask_async_timeout(MINUTE, async |table, cx| table.insert(cx, 2).await)).await;
+    give_up(node, insert.ask(3)).await;
+    give_up(node, insert.ask(4).withdraw_on_drop()).await;
+    give_up(node, insert.clone().into_service().oneshot(5)).await;
+    give_up(node, insert.ask(0).cancel_on_drop()).await;
+    // Queued handlers.
+    occupy(node, &table).await;
+    give_up(node, insert.ask(6)).await;
+    give_up(node, insert.ask(0).withdraw_on_drop()).await;
+    give_up(node, insert.into_service().oneshot(0)).await;
+    node.clock().advance(2 * MINUTE).await;
+    assert_eq!(table.ask(Table::rows).await, Ok(vec![1, 2, 3, 4, 5, 6]));
+}
+
+#[tokio::test]
+async fn handler_that_has_started_finishes_unless_its_caller_opts_in_to_canceling_it() {
+    let (_, node) = paused().await;
+    check_started_handlers_finish(&node, node.spawn(Table::default())).await;
+    check_started_handlers_finish(&node, node.spawn_bounded(Table::default(), Bound::wait(8))).await;
+    check_started_handlers_finish(&node, Pool::builder(1, Table::default).spawn(&node)).await;
 }
 
 #[tokio::test]

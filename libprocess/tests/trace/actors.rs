@@ -131,7 +131,7 @@ async fn messages_to_a_bounded_mailbox_are_traced() {
     for bound in [Bound::wait(10), Bound::refuse(10), Bound::drop_oldest(10)] {
         let pid = node.spawn_bounded(Quiet, bound);
         let context = TraceContext::root();
-        let place = context.scope(|| pid.try_ask(|_quiet, _cx| current())).unwrap().await.unwrap().unwrap();
+        let place = context.scope(|| pid.ask(|_quiet, _cx| current())).await.unwrap().unwrap();
         let recorded = handled_by(context, &pid);
         assert_eq!(recorded.field("span_id"), format!("{:016x}", place.span_id()));
         assert_eq!(recorded.field("parent_id"), format!("{:016x}", context.span_id()));

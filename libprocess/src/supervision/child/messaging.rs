@@ -3,11 +3,10 @@
 use std::sync::Arc;
 
 use super::{Child, Handle, Slot};
-use crate::bounded::{Ask, BoundedPid, Capacity, Consumers, Permit, Permits, Refused, Sink};
-use crate::future::Probe;
+use crate::bounded::{Ask, Capacity, Consumers, Permit, Permits, Sink};
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::{AsyncHandler, Context, DeadLetterReason, Future, Node, Pid, Process, Promise};
+use crate::{Address, Context, DeadLetterReason, Node, Process};
 
 impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
     fn name(&self) -> String {
@@ -22,12 +21,6 @@ impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
         match self.kept.get() {
             Some(kept) => kept.permits.clone(),
             None => self.current()?.mailbox().0.permits(),
-        }
-    }
-
-    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>) {
-        if let Some(instance) = self.current() {
-            instance.mailbox().0.record_ask(probe);
         }
     }
 
@@ -89,105 +82,23 @@ impl<P, H> Slot<P, H> {
     }
 }
 
+/// Messages go to the current instance, within its mailbox limit. While there is none, they are dropped unless the
+/// [mailbox is kept](crate::supervision::ChildSpec::keep_mailbox). [`Address`] has further ways to send.
 impl<P: Process, H: Handle<P>> Child<P, H> {
-    pub(crate) fn sink(&self) -> Arc<dyn Sink<P>> {
-        Arc::clone(&self.slot) as _
-    }
-}
-
-/// Messages go to the current instance. While there is none, they are dropped unless the
-/// [mailbox is kept](crate::supervision::ChildSpec::keep_mailbox).
-impl<P: Process> Child<P> {
     /// Sends `f` to the child. Returns `false` if it was dropped.
     pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
-        match self.direct() {
-            Some(pid) => pid.try_tell(f).inspect_err(|_| self.slot.dead_letter()).is_ok(),
-            None => {
-                self.slot.push_job(None, Wakeup::Pool, Box::new(|body| f(&mut body.process, &mut body.cx)))
-            }
-        }
+        Address::tell(self, f)
     }
 
-    /// Like [`Pid::tell_async`]. Returns `false` if `f` was dropped.
-    pub fn tell_async(&self, f: impl AsyncHandler<P, ()>) -> bool {
-        self.tell(|_, cx| cx.queue_async(None, f))
-    }
-
-    /// [Asks](Pid::ask) the child. The future is abandoned if `f` is dropped or does not return.
-    pub fn ask<R: Send + 'static>(
-        &self,
-        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
-    ) -> Future<R> {
-        if let Some(pid) = self.direct() {
-            return pid.ask(f);
-        }
-        let (promise, reply) = Promise::reply();
-        self.slot.push_job(
-            None,
-            Wakeup::Nearby,
-            Box::new(|body| promise.set_with(|| f(&mut body.process, &mut body.cx))),
-        );
-        self.slot.record_ask(&|| reply.probe());
-        reply
-    }
-
-    /// Like [`Pid::ask_async`].
-    pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Future<R> {
-        if let Some(pid) = self.direct() {
-            return pid.ask_async(f);
-        }
-        let (promise, reply) = Promise::reply();
-        self.slot.push_job(None, Wakeup::Nearby, Box::new(|body| body.cx.queue_async(Some(promise), f)));
-        self.slot.record_ask(&|| reply.probe());
-        reply
-    }
-
-    /// Returns the current instance, unless messages must go through the kept mailbox.
-    fn direct(&self) -> Option<Pid<P>> {
-        if self.slot.keeps_mailbox() { None } else { self.pid() }
-    }
-}
-
-/// Messages go to the current instance, within its mailbox limit. While there is none, they are refused unless the
-/// [mailbox is kept](crate::supervision::ChildSpec::keep_mailbox).
-impl<P: Process> Child<P, BoundedPid<P>> {
-    /// Like [`BoundedPid::send`].
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases, but drops `f` instead of returning it.
-    pub fn send<F>(
-        &self,
-        f: F,
-    ) -> impl std::future::Future<Output = Result<(), Refused<()>>> + Send + use<P, F>
-    where
-        F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
-    {
-        self.sink().send(Box::new(|body| f(&mut body.process, &mut body.cx)))
-    }
-
-    /// Like [`BoundedPid::send_async`].
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases.
-    pub fn send_async<F: AsyncHandler<P, ()>>(
-        &self,
-        f: F,
-    ) -> impl std::future::Future<Output = Result<(), Refused<()>>> + Send + use<P, F> {
-        self.sink().send(Box::new(|body| body.cx.queue_async(None, f)))
-    }
-
-    /// Like [`BoundedPid::ask`].
+    /// Sends `f` to the child, and returns a [future](Ask) of its result.
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Ask<R> {
-        self.sink().ask(f)
+        Address::ask(self, f)
     }
 
-    /// Like [`BoundedPid::ask_async`].
-    pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Ask<R> {
-        self.sink().ask_async(f)
+    pub(crate) fn sink(&self) -> Arc<dyn Sink<P>> {
+        Arc::clone(&self.slot) as _
     }
 }
