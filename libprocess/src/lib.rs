@@ -134,22 +134,22 @@ mod recipient;
 #[cfg(feature = "remote")]
 #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
 pub mod remote;
-#[cfg(not(feature = "remote"))]
-#[path = "absent/remote.rs"]
-mod remote;
 mod resolve;
 #[cfg(feature = "http")]
 mod routes;
 mod runner;
 pub mod runtime;
+#[cfg(feature = "http")]
+mod server;
+mod start;
 pub mod subprocess;
 pub mod supervision;
 pub mod sync;
 #[cfg(feature = "tls")]
 #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
 pub mod tls;
-#[cfg(not(feature = "tls"))]
-#[path = "absent/tls.rs"]
+#[cfg(all(feature = "http", not(feature = "tls")))]
+#[path = "tls/disabled.rs"]
 pub mod tls;
 pub mod trace;
 mod tracked;

@@ -1,5 +1,6 @@
 //! Nodes: an address, a clock and a set of actors.
 
+mod attachment;
 mod builder;
 pub(crate) mod cleanup;
 mod dead_letters;
@@ -9,11 +10,6 @@ mod id_prefixes;
 mod lookup;
 mod numbered;
 mod prealloc;
-#[cfg(feature = "http")]
-mod server;
-#[cfg(not(feature = "http"))]
-#[path = "absent/server.rs"]
-mod server;
 mod store_hold;
 mod table;
 
@@ -35,14 +31,15 @@ use crate::address::Detector;
 use crate::group::Groups;
 use crate::mailbox::{Cell, Turn};
 use crate::pid::{AnyProcess, Id, Link, ProcessCell, Shared};
-use crate::remote::Remote;
 use crate::runner::Body;
 use crate::runtime::{Runtime, Task, Tasks, WatchedNode, Work};
 use crate::tracked::{FinishGuard, Tracked};
 use crate::{Clock, Context, Exit, Future, Pid, Process, Promise, Upid, trace};
+pub(crate) use attachment::Attachment;
+#[cfg(feature = "http")]
+pub(crate) use attachment::Step;
 pub(crate) use graceful::InFlight;
 pub(crate) use id_prefixes::Number;
-use server::Server;
 pub(crate) use store_hold::StoreRole;
 use table::Table;
 
@@ -71,13 +68,10 @@ struct Inner {
     tracks: bool,
     #[cfg(feature = "metrics")]
     metrics: crate::metrics::Metrics,
-    #[cfg(feature = "tls")]
-    tls: Option<crate::tls::Tls>,
     runtime: Arc<Runtime>,
     /// The background tasks.
     tasks: Tasks,
-    remote: Remote,
-    server: Server,
+    attachments: Vec<Box<dyn Attachment>>,
     processes: Table,
     groups: Groups,
     dead_letters: dead_letters::DeadLetters,
@@ -105,7 +99,7 @@ impl WatchedNode for Inner {
     }
 }
 
-/// A weak reference to a [`Node`], held by servers and peers.
+/// A weak reference to a [`Node`], held by its attachments.
 #[derive(Clone)]
 pub(crate) struct WeakNode(Weak<Inner>);
 
@@ -351,20 +345,17 @@ impl Node {
         if to.is_nobody() {
             return;
         }
-        if to.address() == self.inner.address {
-            self.deliver(from.clone(), to.id(), name.to_owned(), body.into());
-        } else {
-            self.inner.remote.send(from, to, name, &body);
+        if to.address() != self.inner.address {
+            return self.network().send(from, to, name, &body);
+        }
+        let body = Bytes::from(body);
+        if !self.network().intercept(self, from, to.id(), name, &body) {
+            self.deliver(from.clone(), to.id(), name.to_owned(), body);
         }
     }
 
     /// Delivers a message to a local process. Returns `false` if there is no such process.
     pub(crate) fn deliver(&self, from: Upid, id: &str, name: String, body: Bytes) -> bool {
-        #[cfg(feature = "remote")]
-        if crate::remote::is_ask_message(&name) {
-            self.receive_ask_message(from.into(), id, &name, body);
-            return true;
-        }
         let Some(process) = self.process(id) else {
             self.dead_letter(
                 &Upid::new(id, self.address()),
@@ -410,15 +401,10 @@ impl Node {
         processes
     }
 
-    #[inline]
-    pub(crate) fn remote(&self) -> &Remote {
-        &self.inner.remote
-    }
-
     /// Links `linker` to `pid`. Returns `true` if the link is new and will produce its own exit notification.
     pub(crate) fn link(&self, pid: &Upid, linker: Arc<dyn AnyProcess>) -> bool {
         let link = if pid.address() != self.inner.address {
-            self.inner.remote.link(pid, Arc::clone(&linker))
+            self.network().link(pid, Arc::clone(&linker))
         } else {
             self.process(pid.id()).map_or(Link::Gone, |process| process.shared().link(Arc::clone(&linker)))
         };
@@ -430,7 +416,7 @@ impl Node {
 
     pub(crate) fn unlink(&self, pid: &Upid, linker: &Upid) {
         if pid.address() != self.inner.address {
-            self.inner.remote.unlink(pid, linker);
+            self.network().unlink(pid, linker);
         } else if let Some(process) = self.process(pid.id()) {
             process.shared().unlink(linker);
         }
@@ -480,7 +466,7 @@ impl Node {
             process.shared().watch(self.next_number(), Box::new(move |_exit| drop(member)));
             process.terminate();
         }
-        self.inner.remote.fail_asks();
+        self.attachments().for_each(Attachment::abandon);
         self.inner.tasks.close();
     }
 
@@ -508,7 +494,7 @@ impl Node {
     /// `timeout` limits the wait for the actors.
     async fn shutdown_within(&self, timeout: Option<Duration>) {
         let processes = self.close();
-        self.inner.server.stop();
+        self.attachments().for_each(Attachment::stop_accepting);
         let ends: Vec<_> = processes.iter().map(|process| process.shared().wait()).collect();
         processes.into_iter().for_each(AnyProcess::terminate);
         let exited = async {
@@ -521,10 +507,12 @@ impl Node {
             Some(timeout) => _ = self.clock().timeout(timeout, exited).await,
             None => exited.await,
         }
-        self.inner.remote.fail_asks();
+        self.attachments().for_each(Attachment::abandon);
         // The server shuts down concurrently.
-        self.inner.remote.close().await;
-        self.inner.server.stopped().await;
+        self.network().flush().await;
+        for attachment in &self.inner.attachments {
+            attachment.stopped().await;
+        }
         self.inner.tasks.close();
     }
 }

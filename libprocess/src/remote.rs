@@ -16,6 +16,7 @@
 //! simulated one, can replace the sockets entirely.
 
 mod ask;
+mod attachment;
 mod backpressure;
 mod duplex;
 mod faults;
@@ -47,7 +48,7 @@ pub use ask::error::AskError;
 pub use ask::raw::{Admission, RawRequest};
 pub use ask::remote_pid::RemotePid;
 pub(crate) use ask::server::IncomingRequest;
-pub(crate) use ask::wire::is_ask_message;
+use ask::wire::is_ask_message;
 use bytes::Bytes;
 use duplex::{Channel, DirectWrite, Duplex};
 pub use faults::{Direction, Fault, Faults, InFlightMessage, Rule};
@@ -62,7 +63,7 @@ use tracing::warn;
 
 use crate::http::{AccessPolicy, OptionalHeaders};
 use crate::http::{MESSAGE_BYTES_MAX, encode_with};
-use crate::pid::{AnyProcess, Hook, Link};
+use crate::pid::Hook;
 use crate::tls::Tls;
 use crate::{Clock, Node, Upid, open_files, trace};
 
@@ -219,10 +220,6 @@ impl Remote {
         }
     }
 
-    pub(crate) fn send(&self, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
-        self.send_via(None, from, to, name, body);
-    }
-
     /// Sends a message. A reply uses `via`, the duplex connection of its request, while that is open.
     fn send_via(&self, via: Option<&Arc<Channel>>, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
         if body.len() > MESSAGE_BYTES_MAX {
@@ -253,20 +250,6 @@ impl Remote {
         }
     }
 
-    pub(crate) fn link(&self, pid: &Upid, linker: Arc<dyn AnyProcess>) -> Link {
-        match &self.transport {
-            Transport::Sockets(sockets) => sockets.link(pid, linker),
-            Transport::Custom(custom) => custom.link(pid, linker),
-        }
-    }
-
-    pub(crate) fn unlink(&self, pid: &Upid, linker: &Upid) {
-        match &self.transport {
-            Transport::Sockets(sockets) => sockets.unlink(pid, linker),
-            Transport::Custom(custom) => custom.unlink(pid, linker),
-        }
-    }
-
     /// Registers a hook to be called when the connection to `address` closes, or calls it immediately if no
     /// connection is possible. Returns whether it was registered.
     fn watch(&self, address: SocketAddr, number: u64, owner: Owner, hook: Hook) -> bool {
@@ -289,15 +272,6 @@ impl Remote {
         match &self.transport {
             Transport::Sockets(sockets) => sockets.reconnect(address),
             Transport::Custom(custom) => custom.reconnect(address),
-        }
-    }
-
-    /// Stops opening connections, waits briefly for the existing ones to flush their queues, and then closes
-    /// them.
-    pub(crate) async fn close(&self) {
-        match &self.transport {
-            Transport::Sockets(sockets) => sockets.close().await,
-            Transport::Custom(custom) => custom.close(),
         }
     }
 }
@@ -480,6 +454,11 @@ impl Peers {
 }
 
 impl Node {
+    #[inline]
+    pub(crate) fn remote(&self) -> &Remote {
+        self.attachment()
+    }
+
     /// Delivers a message from another node. Returns whether the recipient exists.
     pub(crate) fn receive(&self, from: &Upid, id: &str, name: &str, body: Bytes) -> bool {
         self.receive_via(None, from, id, name, body)

@@ -135,7 +135,7 @@ impl Node {
     /// `number` must come from [`Node::next_number`].
     fn watch(&self, pid: &Upid, number: u64, hook: Hook) -> Option<Watch> {
         let target = if pid.address() != self.address() {
-            self.watch_remote(pid, number, hook).then(|| Target::Remote(pid.address()))
+            self.network().monitor(self, pid, number, hook).then(|| Target::Remote(pid.address()))
         } else if let Some(process) = self.process(pid.id()) {
             process.shared().watch(number, hook).then(|| Target::Local(std::sync::Arc::downgrade(&process)))
         } else {
@@ -152,7 +152,9 @@ impl Node {
                     process.shared().unwatch(number);
                 }
             }
-            Some(Watch { number, target: Target::Remote(address) }) => self.unwatch_remote(address, number),
+            Some(Watch { number, target: Target::Remote(address) }) => {
+                self.network().demonitor(self, address, number)
+            }
             None => {}
         }
     }

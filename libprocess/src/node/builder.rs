@@ -1,5 +1,6 @@
 //! Node configuration and startup.
 
+use std::any::Any;
 use std::convert::Infallible;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -12,15 +13,13 @@ use tokio::runtime::{Handle, RuntimeFlavor};
 use tracing::warn;
 
 use super::dead_letters::DeadLetters;
-use super::server::{self, Listener, Server};
 use super::table::Table;
-use super::{Inner, Node, WeakNode};
+use super::{Attachment, Inner, Node, WeakNode};
+use crate::Clock;
 use crate::address::Detector;
 use crate::clock::is_time_paused;
 use crate::group::Groups;
 use crate::runtime::{Handlers, Runtime, Scheduler, Tasks, Threads};
-use crate::tls::Tls;
-use crate::{Clock, remote};
 
 /// How long the shutdown of the tokio runtime waits for blocking work. The work may be waiting for a tokio task that
 /// is dropped only afterward, so this has a limit.
@@ -55,9 +54,9 @@ pub struct NodeBuilder {
     runtime_shutdown_timeout: Duration,
     local_only: bool,
     pub(super) dead_letters: DeadLetters,
-    pub(super) server: server::Settings,
-    pub(super) tls: Option<Tls>,
-    pub(crate) remote: remote::Settings,
+    /// The settings of the attachments, one value of each type.
+    #[cfg_attr(not(feature = "http"), allow(dead_code))]
+    settings: Vec<Box<dyn Any + Send + Sync>>,
 }
 
 /// A wrapper that implements `Debug` for a custom scheduler.
@@ -83,9 +82,7 @@ impl Default for NodeBuilder {
             runtime_shutdown_timeout: RUNTIME_SHUTDOWN_TIMEOUT,
             local_only: false,
             dead_letters: DeadLetters::default(),
-            server: Default::default(),
-            tls: None,
-            remote: Default::default(),
+            settings: Vec::new(),
         }
     }
 }
@@ -170,19 +167,24 @@ impl NodeBuilder {
         self
     }
 
-    /// Starts the node. It listens on its address and serves the built-in endpoints (`/metrics`,
-    /// `/metrics/snapshot`, `/help`, `/__processes__`). Without the `http` feature it does neither.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the address is [unprotected](Self::bind) or cannot be bound, a custom network rejects the node, or the worker threads cannot
-    /// be spawned. Also fails if [`tokio_time`](Self::tokio_time) is combined with a clock or a scheduler.
-    ///
-    /// # Panics
-    ///
-    /// Panics if called outside a tokio runtime.
-    pub async fn start(self) -> io::Result<Node> {
-        self.build()
+    /// Returns the settings of an attachment.
+    #[cfg(feature = "http")]
+    pub(crate) fn settings<S: Any + Default + Send + Sync>(&mut self) -> &mut S {
+        if !self.settings.iter().any(|settings| settings.is::<S>()) {
+            self.settings.push(Box::new(S::default()));
+        }
+        self.settings.iter_mut().find_map(|settings| settings.downcast_mut()).expect("they have been added")
+    }
+
+    #[cfg(feature = "http")]
+    pub(crate) fn is_local_only(&self) -> bool {
+        self.local_only
+    }
+
+    /// Returns the address to bind. A node that opens no socket needs a port nonetheless.
+    pub(crate) fn address(&self) -> SocketAddr {
+        let needs_port = self.bind.port() == 0 && (self.local_only || cfg!(not(feature = "http")));
+        if needs_port { SocketAddr::new(self.bind.ip(), placeholder_port()) } else { self.bind }
     }
 
     fn threads(&mut self, tokio: &Handle) -> io::Result<Threads> {
@@ -198,15 +200,14 @@ impl NodeBuilder {
         })
     }
 
-    fn build(mut self) -> io::Result<Node> {
+    /// Creates the node at the address that has been bound, with the attachments that `attach` returns.
+    pub(crate) fn build(
+        mut self,
+        bound: SocketAddr,
+        attach: impl FnOnce(&Clock) -> Vec<Box<dyn Attachment>>,
+    ) -> io::Result<Node> {
         let runtime = Handle::current();
         let threads = self.threads(&runtime)?;
-        if self.bind.port() == 0 && (self.local_only || cfg!(not(feature = "http"))) {
-            self.bind.set_port(placeholder_port());
-        }
-        let listens = !self.local_only && !self.remote.has_network();
-        let listener = Listener::bind(self.bind, listens, &self.server, self.tls.as_ref())?;
-        let bound = listener.address;
         let ip = self
             .advertise_ip
             .unwrap_or_else(|| if self.local_only { bound.ip() } else { reachable(bound.ip()) });
@@ -218,7 +219,6 @@ impl NodeBuilder {
             _ => Clock::system(),
         });
         clock.start_driver()?;
-        let (server, opening) = Server::new(self.server, listener);
         let dead_letters = self.dead_letters;
         #[cfg(feature = "metrics")]
         let metrics = crate::metrics::Metrics::new(clock.clone());
@@ -232,14 +232,11 @@ impl NodeBuilder {
             hostname: self.hostname.unwrap_or_else(|| ip.to_string()),
             #[cfg(feature = "metrics")]
             metrics,
-            #[cfg(feature = "tls")]
-            tls: self.tls.clone(),
             tracks: clock.counts_work(),
-            remote: self.remote.open(self.tls.clone(), &clock, self.local_only),
+            attachments: attach(&clock),
             clock,
             runtime: Arc::new(Runtime::new(runtime.clone(), threads, self.handlers)?),
             tasks: Tasks::new(member),
-            server,
             processes: Table::default(),
             groups: Groups::default(),
             dead_letters,
@@ -253,9 +250,7 @@ impl NodeBuilder {
             blocking_member: Arc::downgrade(&blocking_member),
         };
         let node = Node { inner: Arc::new(inner) };
-        node.remote().start(&node)?;
         node.inner.runtime.watch(node.downgrade().0);
-        opening.start(&node, self.tls);
         let group = (!node.inner.runtime.is_own()).then_some(group);
         let blocking = group.is_some().then_some((blocking_member, blocking_group));
         let guard =

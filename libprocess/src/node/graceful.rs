@@ -108,7 +108,7 @@ impl Node {
             }
             // Callers take a closed server for a lost connection, so their replies must arrive first.
             if stopped {
-                node.inner.remote.close().await;
+                node.network().flush().await;
             }
             node.shutdown_within(Some(STUCK_AFTER)).await;
             let has_abandoned_work = node.inner.drain.has_abandoned_work.load(Ordering::Acquire);

@@ -79,7 +79,7 @@ impl NodeBuilder {
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     #[doc(alias("bidirectional", "nat"))]
     pub fn duplex(mut self) -> Self {
-        self.remote.is_simplex = false;
+        self.remote().is_simplex = false;
         self
     }
 
@@ -88,7 +88,7 @@ impl NodeBuilder {
     /// holds until TCP gives up.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     pub fn simplex(mut self) -> Self {
-        self.remote.is_simplex = true;
+        self.remote().is_simplex = true;
         self
     }
 
@@ -100,7 +100,7 @@ impl NodeBuilder {
     /// from a node that does not know them. A [simplex](Self::simplex) node has no heartbeats.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     pub fn heartbeat_timeout(mut self, timeout: Duration) -> Self {
-        self.remote.heartbeat_timeout = Some(timeout);
+        self.remote().heartbeat_timeout = Some(timeout);
         self
     }
 }

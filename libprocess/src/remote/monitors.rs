@@ -166,7 +166,7 @@ fn decode_exit(exit: &str) -> Option<Exit> {
 impl Node {
     /// Registers a hook to be called when a remote process exits or the connection to its node closes, or
     /// calls it immediately if no connection is possible. Returns whether it was registered.
-    pub(crate) fn watch_remote(&self, pid: &Upid, number: u64, hook: Hook) -> bool {
+    pub(super) fn watch_remote(&self, pid: &Upid, number: u64, hook: Hook) -> bool {
         let waits = self.remote().watch(pid.address(), number, Owner::Local, hook);
         if waits {
             self.send_to_monitors(
@@ -178,7 +178,7 @@ impl Node {
         waits
     }
 
-    pub(crate) fn unwatch_remote(&self, address: SocketAddr, number: u64) {
+    pub(super) fn unwatch_remote(&self, address: SocketAddr, number: u64) {
         let hook = self.remote().unwatch(address, number);
         if hook.is_some() {
             self.send_to_monitors(address, CANCEL, self.remote().tokens.token(number).to_string());

@@ -14,7 +14,6 @@ use crate::{Clock, NodeBuilder};
 pub(crate) struct Settings {
     network: Option<Arc<dyn Network>>,
     faults: Option<Faults>,
-    pub(crate) policy: Option<Arc<dyn AccessPolicy>>,
     pub(super) is_simplex: bool,
     pub(super) heartbeat_timeout: Option<Duration>,
 }
@@ -26,12 +25,18 @@ impl Settings {
     }
 
     /// Creates the node's transport on the current tokio runtime.
-    pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock, local_only: bool) -> Remote {
+    pub(crate) fn open(
+        self,
+        tls: Option<Tls>,
+        policy: Option<Arc<dyn AccessPolicy>>,
+        clock: &Clock,
+        local_only: bool,
+    ) -> Remote {
         let transport = match self.network {
             Some(network) => Transport::Custom(Arc::new(CustomNetwork::new(network))),
             None => {
                 let duplex = (!self.is_simplex).then(|| Duplex::new(self.heartbeat_timeout));
-                Transport::sockets(tls, self.policy, duplex, local_only)
+                Transport::sockets(tls, policy, duplex, local_only)
             }
         };
         Remote::new(transport, self.faults.map(|faults| (faults, clock.clone())))
@@ -39,19 +44,23 @@ impl Settings {
 }
 
 impl NodeBuilder {
+    pub(super) fn remote(&mut self) -> &mut Settings {
+        self.settings()
+    }
+
     /// Sets a custom network that carries messages and links instead of sockets, for simulation. The node's
     /// address is the one that it would [bind](NodeBuilder::bind) to, but it does not listen there, so it
     /// serves no HTTP and does not use TLS.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     pub fn network(mut self, network: Arc<dyn Network>) -> Self {
-        self.remote.network = Some(network);
+        self.remote().network = Some(network);
         self
     }
 
     /// Enables fault injection for messages to and from other nodes, for tests.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     pub fn faults(mut self, faults: &Faults) -> Self {
-        self.remote.faults = Some(faults.clone());
+        self.remote().faults = Some(faults.clone());
         self
     }
 }

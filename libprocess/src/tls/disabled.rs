@@ -4,7 +4,6 @@
 #[derive(Debug, Clone)]
 pub enum Tls {}
 
-#[cfg(feature = "http")]
 impl Tls {
     pub(crate) async fn watch_files(&self) {}
 
@@ -14,11 +13,9 @@ impl Tls {
 }
 
 /// The certificates of a connection. Uninhabited, like [`Tls`].
-#[cfg(feature = "http")]
 #[derive(Clone)]
 pub(crate) enum Session {}
 
-#[cfg(feature = "http")]
 #[cfg_attr(not(feature = "remote"), allow(dead_code))] // The server only watches for revocations.
 impl Session {
     pub(crate) fn verified_certificate(&self) -> Option<std::sync::Arc<crate::http::Certificate>> {

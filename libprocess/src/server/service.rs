@@ -32,10 +32,10 @@ impl NodeService {
         Arc::new(Self {
             node: node.downgrade(),
             clock: node.clock().clone(),
-            firewall: node.inner.server.settings.firewall.clone(),
+            firewall: node.server().settings.firewall.clone(),
             address: node.address(),
             policy: node.access_policy().cloned(),
-            senders: node.inner.server.senders,
+            senders: node.server().senders,
             first_rejection: Once::new(),
         })
     }
@@ -77,7 +77,7 @@ struct Destination<'a> {
 
 /// Looks for a service mounted below the root, then for a route of a process, then for a service at the root.
 fn destination<'a>(node: &Node, request: &'a Request) -> Result<Destination<'a>, Admission> {
-    let mounts = &node.inner.server.mounts;
+    let mounts = &node.server().mounts;
     let mounted = |endpoint| Destination { process: None, endpoint, path: &request.path };
     if let Some(endpoint) = mounts.find(&request.path).filter(|endpoint| !endpoint.route.path.is_empty()) {
         return Ok(mounted(endpoint));
@@ -88,7 +88,7 @@ fn destination<'a>(node: &Node, request: &'a Request) -> Result<Destination<'a>,
             return Err(Admission::Waits(process.drained()));
         }
         if let Some(endpoint) = process.shared().endpoint(path)
-            && (!endpoint.route.is_builtin || node.inner.server.serves_builtin_pages())
+            && (!endpoint.route.is_builtin || node.server().serves_builtin_pages())
         {
             return Ok(Destination { process: Some(process), endpoint, path });
         }
@@ -103,7 +103,7 @@ impl NodeBuilder {
     /// `/state` is served as `/master/state`. While that process is not running, such requests receive a 503
     /// response.
     pub fn delegate(mut self, id: impl Into<String>) -> Self {
-        self.server.delegate = Some(id.into());
+        self.server().delegate = Some(id.into());
         self
     }
 }
@@ -138,7 +138,7 @@ impl Service for NodeService {
     fn deliver(&self, arrival: Arrival<'_>) -> Delivery {
         let Arrival { from, id, name, body, .. } = arrival;
         match self.node.upgrade() {
-            Some(node) if node.receive(from, id, name, body) => Delivery::Delivered,
+            Some(node) if node.network().receive(&node, from, id, name, body) => Delivery::Delivered,
             _ => Delivery::NoSuchProcess,
         }
     }
@@ -147,7 +147,7 @@ impl Service for NodeService {
         if let Some(policy) = &self.policy {
             return policy.check_message(self.address, origin);
         }
-        let has_mounts = || self.node.upgrade().is_some_and(|node| node.inner.server.has_mounts());
+        let has_mounts = || self.node.upgrade().is_some_and(|node| node.server().has_mounts());
         let Some(reason) = self.senders.objection(origin, has_mounts) else { return Verdict::Accept };
         self.first_rejection.call_once(|| {
             let fix = "set `verify_cert` in the TLS settings, or call `access_policy` or `open_to_anyone`";

@@ -118,8 +118,8 @@ impl Node {
             })
         };
         let route = Route { allows_half_close: false, ..route.directory() };
-        self.inner.server.has_mounts.store(true, Ordering::Release);
-        self.inner.server.mounts.add(route, false, Arc::new(handler));
+        self.server().has_mounts.store(true, Ordering::Release);
+        self.server().mounts.add(route, false, Arc::new(handler));
     }
 }
 

@@ -18,38 +18,31 @@ use service::NodeService;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
-use super::{Node, NodeBuilder};
-use crate::builtin;
-use crate::http::AccessPolicy;
-use crate::http::Limits;
+use crate::http::{self, AccessPolicy, Limits};
+use crate::node::{Attachment, Step};
 use crate::routes::Routes;
 use crate::tls::Tls;
+use crate::{Node, NodeBuilder, builtin};
 
 /// The listen backlog. The kernel may apply a lower limit.
 const BACKLOG: i32 = 4096;
 
 /// The server settings collected by the builder.
 #[derive(Debug, Default)]
-pub(super) struct Settings {
+pub(crate) struct Settings {
     /// The process that handles requests whose path names no process.
     delegate: Option<String>,
     realms: Realms,
     firewall: Firewall,
     limits: Limits,
-    policy: Option<Arc<dyn AccessPolicy>>,
+    pub(crate) tls: Option<Tls>,
+    pub(crate) policy: Option<Arc<dyn AccessPolicy>>,
     is_open: bool,
     has_public_pages: bool,
 }
 
-/// A node's address and listening socket. There is no socket if the node uses a custom network.
-pub(super) struct Listener {
-    pub(super) address: SocketAddr,
-    socket: Option<TcpListener>,
-    senders: Senders,
-}
-
 /// A node's handle to its server.
-pub(super) struct Server {
+pub(crate) struct Server {
     settings: Settings,
     /// The mounted tower services.
     mounts: Routes,
@@ -62,7 +55,8 @@ pub(super) struct Server {
 }
 
 /// A server that is waiting for its node to be constructed.
-pub(super) struct PendingServer {
+pub(crate) struct PendingServer {
+    pub(crate) address: SocketAddr,
     socket: Option<TcpListener>,
     stop: watch::Receiver<bool>,
     serving: watch::Sender<()>,
@@ -85,70 +79,65 @@ impl Port {
     }
 }
 
-impl Listener {
-    pub(super) fn bind(
+impl Server {
+    /// Creates a server for `address`, with a socket if it `listens`.
+    pub(crate) fn bind(
+        settings: Settings,
         address: SocketAddr,
         listens: bool,
-        settings: &Settings,
-        tls: Option<&Tls>,
-    ) -> io::Result<Self> {
-        if !listens {
-            return Ok(Self { address, socket: None, senders: Senders::Local });
-        }
-        let senders = Senders::of(address, settings, tls)?;
-        let socket = listen(address)?;
-        Ok(Self { address: socket.local_addr()?, socket: Some(socket), senders })
+    ) -> io::Result<(Self, PendingServer)> {
+        let senders = if listens { Senders::of(address, &settings)? } else { Senders::Local };
+        let socket = listens.then(|| listen(address)).transpose()?;
+        let address = socket.as_ref().map_or(Ok(address), TcpListener::local_addr)?;
+        let (stopping, stop) = watch::channel(false);
+        let (serving, served) = watch::channel(());
+        let (mounts, has_mounts) = Default::default();
+        let server = Self { settings, mounts, has_mounts, senders, stopping, served };
+        Ok((server, PendingServer { address, socket, stop, serving }))
     }
 }
 
-impl Server {
-    pub(super) fn new(settings: Settings, listener: Listener) -> (Self, PendingServer) {
-        let (stopping, stop) = watch::channel(false);
-        let (serving, served) = watch::channel(());
-        let Listener { socket, senders, .. } = listener;
-        let (mounts, has_mounts) = Default::default();
-        let server = Self { settings, mounts, has_mounts, senders, stopping, served };
-        (server, PendingServer { socket, stop, serving })
-    }
-
-    /// Signals the server to stop accepting requests.
-    pub(super) fn stop(&self) {
+impl Attachment for Server {
+    fn stop_accepting(&self) {
         self.stopping.send_replace(true);
         // A service may hold the node.
         self.mounts.clear();
     }
 
-    /// Waits until the server has stopped.
-    pub(super) async fn stopped(&self) {
+    fn stopped(&self) -> Step<'_> {
         let mut served = self.served.clone();
-        while served.changed().await.is_ok() {}
+        Box::pin(async move { while served.changed().await.is_ok() {} })
     }
 }
 
 impl PendingServer {
-    /// Registers the built-in endpoints and starts serving.
-    pub(super) fn start(self, node: &Node, tls: Option<Tls>) {
-        let Self { socket, mut stop, serving } = self;
+    /// Registers the built-in pages and starts serving. `prepare` is called first, if the node listens.
+    pub(crate) fn start(self, node: &Node, prepare: impl FnOnce(&Arc<http::Server>)) {
+        let Self { socket, mut stop, serving, .. } = self;
         builtin::spawn(node);
         let Some(socket) = socket else { return };
-        let server =
-            crate::http::Server::new(NodeService::new(node), node.inner.server.settings.limits.clone());
-        #[cfg(feature = "remote")]
-        node.serve_duplex(&server);
+        let Settings { limits, tls, .. } = &node.server().settings;
+        let (server, tls) = (http::Server::new(NodeService::new(node), limits.clone()), tls.clone());
+        prepare(&server);
         let port = Port::of(&socket);
         let stopped = async move {
             // This only fails if the node has been dropped.
             let _ = stop.wait_for(|stopping| *stopping).await;
             port.release();
         };
-        node.inner.runtime.tokio.spawn(async move {
-            crate::http::serve_on(socket, server, tls, stopped).await;
+        node.runtime().tokio.spawn(async move {
+            http::serve_on(socket, server, tls, stopped).await;
             drop(serving);
         });
     }
 }
 
+#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 impl Node {
+    fn server(&self) -> &Server {
+        self.attachment()
+    }
+
     /// Serves the routes at exactly these `paths` on a Unix socket too, until the node stops or the future is
     /// dropped. Authentication and the firewall apply. The socket has no TLS and accepts no messages.
     #[cfg(unix)]
@@ -157,33 +146,38 @@ impl Node {
         listener: tokio::net::UnixListener,
         paths: Vec<String>,
     ) -> futures::future::BoxFuture<'static, ()> {
-        let Server { settings, stopping, .. } = &self.inner.server;
+        let Server { settings, stopping, .. } = self.server();
         let (service, limits) = (NodeService::new(self), settings.limits.clone());
-        Box::pin(crate::http::unix::serve(listener, paths, service, limits, stopping.subscribe()))
+        Box::pin(http::unix::serve(listener, paths, service, limits, stopping.subscribe()))
     }
 
     /// Returns the node's TLS configuration, if TLS is enabled.
     #[cfg(feature = "tls")]
     #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
     pub fn tls(&self) -> Option<&Tls> {
-        self.inner.tls.as_ref()
+        self.server().settings.tls.as_ref()
     }
 
     fn delegate(&self) -> Option<&str> {
-        self.inner.server.settings.delegate.as_deref()
+        self.server().settings.delegate.as_deref()
     }
 
     /// Returns the policy that was set with [`NodeBuilder::access_policy`].
     pub fn access_policy(&self) -> Option<&Arc<dyn AccessPolicy>> {
-        self.inner.server.settings.policy.as_ref()
+        self.server().settings.policy.as_ref()
     }
 }
 
 /// The HTTP server.
+#[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 impl NodeBuilder {
+    fn server(&mut self) -> &mut Settings {
+        self.settings()
+    }
+
     /// Sets the limits of the HTTP server.
     pub fn limits(mut self, limits: Limits) -> Self {
-        self.server.limits = limits;
+        self.server().limits = limits;
         self
     }
 
@@ -195,15 +189,13 @@ impl NodeBuilder {
     #[cfg(feature = "tls")]
     #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
     pub fn tls(mut self, tls: Tls) -> Self {
-        self.tls = Some(tls);
+        self.server().tls = Some(tls);
         self
     }
 
     /// Sets the policy that checks each message and request from a socket.
     pub fn access_policy(mut self, policy: Arc<dyn AccessPolicy>) -> Self {
-        #[cfg(feature = "remote")]
-        self.remote.policy.replace(Arc::clone(&policy));
-        self.server.policy = Some(policy);
+        self.server().policy = Some(policy);
         self
     }
 }

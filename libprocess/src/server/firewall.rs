@@ -46,7 +46,7 @@ impl NodeBuilder {
     /// # std::io::Result::Ok(()) }).unwrap();
     /// ```
     pub fn disable_endpoints<S: AsRef<str>>(mut self, paths: impl IntoIterator<Item = S>) -> Self {
-        paths.into_iter().for_each(|path| self.server.firewall.disable(path.as_ref()));
+        paths.into_iter().for_each(|path| self.server().firewall.disable(path.as_ref()));
         self
     }
 }

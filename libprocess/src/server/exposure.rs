@@ -7,7 +7,6 @@ use std::sync::atomic::Ordering;
 use super::{Server, Settings};
 use crate::NodeBuilder;
 use crate::http::MessageOrigin;
-use crate::tls::Tls;
 
 /// The clients that may send messages to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,12 +21,12 @@ pub(super) enum Senders {
 
 impl Senders {
     /// Returns the senders of a node that listens on `address`, or an error if nothing protects it.
-    pub(super) fn of(address: SocketAddr, settings: &Settings, tls: Option<&Tls>) -> io::Result<Self> {
+    pub(super) fn of(address: SocketAddr, settings: &Settings) -> io::Result<Self> {
         if settings.is_open || settings.policy.is_some() {
             Ok(Self::Anyone)
         } else if address.ip().to_canonical().is_loopback() {
             Ok(Self::Local)
-        } else if tls.is_some_and(|tls| !tls.accepts_plaintext()) {
+        } else if settings.tls.as_ref().is_some_and(|tls| !tls.accepts_plaintext()) {
             Ok(Self::Certified)
         } else {
             let reason = format!(
@@ -73,7 +72,7 @@ impl NodeBuilder {
     #[doc(alias("insecure", "open"))]
     #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
     pub fn open_to_anyone(mut self) -> Self {
-        self.server.is_open = true;
+        self.server().is_open = true;
         self
     }
 
@@ -81,7 +80,7 @@ impl NodeBuilder {
     /// [mounted](crate::Node::mount) there. [`pages_realm`](Self::pages_realm) puts them behind a login.
     #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
     pub fn public_pages(mut self) -> Self {
-        self.server.has_public_pages = true;
+        self.server().has_public_pages = true;
         self
     }
 }
@@ -94,7 +93,7 @@ mod tests {
 
     #[test]
     fn only_loopback_addresses_need_no_protection() {
-        let senders = |address: &str| Senders::of(address.parse().unwrap(), &Settings::default(), None);
+        let senders = |address: &str| Senders::of(address.parse().unwrap(), &Settings::default());
         for address in ["127.0.0.1:1", "127.1.2.3:1", "[::1]:1", "[::ffff:127.0.0.1]:1"] {
             assert_eq!(senders(address).unwrap(), Senders::Local, "{address}");
         }
@@ -115,7 +114,7 @@ mod tests {
         let open = Settings { is_open: true, ..Settings::default() };
         let guarded = Settings { policy: Some(std::sync::Arc::new(Policy)), ..Settings::default() };
         for settings in [open, guarded] {
-            assert_eq!(Senders::of(([0; 4], 1).into(), &settings, None).unwrap(), Senders::Anyone);
+            assert_eq!(Senders::of(([0; 4], 1).into(), &settings).unwrap(), Senders::Anyone);
         }
     }
 
@@ -123,8 +122,9 @@ mod tests {
     #[test]
     fn tls_protects_only_if_it_rejects_plaintext() {
         let senders = |support_downgrade| {
-            let tls = Tls::new(crate::tls::Settings { support_downgrade, ..Default::default() }).unwrap();
-            Senders::of(([0; 4], 1).into(), &Settings::default(), Some(&tls))
+            let settings = crate::tls::Settings { support_downgrade, ..Default::default() };
+            let tls = crate::tls::Tls::new(settings).unwrap();
+            Senders::of(([0; 4], 1).into(), &Settings { tls: Some(tls), ..Settings::default() })
         };
         assert_eq!(senders(false).unwrap(), Senders::Certified);
         assert!(senders(true).is_err());

@@ -60,15 +60,15 @@ impl fmt::Debug for Realms {
 impl NodeBuilder {
     /// Sets the authenticator for all routes in a realm. Unlike [`Node::set_authenticator`], it is in effect
     /// from the very first request.
-    pub fn authenticator(self, realm: impl Into<String>, authenticator: Arc<dyn Authenticator>) -> Self {
-        self.server.realms.set(realm.into(), authenticator);
+    pub fn authenticator(mut self, realm: impl Into<String>, authenticator: Arc<dyn Authenticator>) -> Self {
+        self.server().realms.set(realm.into(), authenticator);
         self
     }
 
     /// Sets the authentication realm of the read-only built-in endpoints (`/metrics`, `/metrics/snapshot`,
     /// `/__processes__`). `/help` never requires authentication.
     pub fn pages_realm(mut self, realm: impl Into<String>) -> Self {
-        self.server.realms.pages = Some(realm.into());
+        self.server().realms.pages = Some(realm.into());
         self
     }
 
@@ -76,7 +76,7 @@ impl NodeBuilder {
     /// [`/logging/toggle`](crate::Logging). The default is the realm of the [read-only
     /// endpoints](NodeBuilder::pages_realm).
     pub fn settings_realm(mut self, realm: impl Into<String>) -> Self {
-        self.server.realms.settings = Some(realm.into());
+        self.server().realms.settings = Some(realm.into());
         self
     }
 }
@@ -104,12 +104,12 @@ impl Node {
     /// # std::io::Result::Ok(())
     /// ```
     pub fn set_authenticator(&self, realm: impl Into<String>, authenticator: Arc<dyn Authenticator>) {
-        self.inner.server.settings.realms.set(realm.into(), authenticator);
+        self.server().settings.realms.set(realm.into(), authenticator);
     }
 
     /// Removes the authenticator of a realm, which opens its routes to all clients.
     pub fn unset_authenticator(&self, realm: &str) {
-        let removed = self.inner.server.settings.realms.authenticators.write().remove(realm);
+        let removed = self.server().settings.realms.authenticators.write().remove(realm);
         drop(removed); // Drop it outside the lock.
     }
 
@@ -138,24 +138,23 @@ impl Node {
         F: Future<Output = Result<(), Response>> + Send + 'static,
     {
         let check: Authorization = Arc::new(move |request| check(request).boxed());
-        let replaced =
-            self.inner.server.settings.realms.authorizations.write().insert(canonical(path), check);
+        let replaced = self.server().settings.realms.authorizations.write().insert(canonical(path), check);
         drop(replaced); // Drop it outside the lock.
     }
 
     /// Places `route` in the [realm of the read-only built-in endpoints](crate::NodeBuilder::pages_realm), if
     /// one is set.
     pub fn in_pages_realm(&self, route: Route) -> Route {
-        in_realm(self.inner.server.settings.realms.pages.as_ref(), route)
+        in_realm(self.server().settings.realms.pages.as_ref(), route)
     }
 
     /// Places `route` in the realm of the built-in endpoints that change state.
     pub(crate) fn in_settings_realm(&self, route: Route) -> Route {
-        let realms = &self.inner.server.settings.realms;
+        let realms = &self.server().settings.realms;
         in_realm(realms.settings.as_ref().or(realms.pages.as_ref()), route)
     }
 
     pub(super) fn guard(&self, process: &str, endpoint: &Endpoint) -> Guard {
-        self.inner.server.settings.realms.guard(process, endpoint)
+        self.server().settings.realms.guard(process, endpoint)
     }
 }
