@@ -29,6 +29,8 @@ use async_handler::QueuedHandler;
 pub use async_handler::{AsyncHandler, AsyncMessageHandler};
 pub use monitor::Monitor;
 use monitor::Monitored;
+#[cfg(feature = "remote")]
+pub(crate) use requests::{NamedRequest, RequestHandler, RequestRefusal};
 pub use task_set::TaskHandle;
 use task_set::TaskSet;
 
@@ -60,7 +62,7 @@ struct Extra<P> {
 struct Handlers<P> {
     messages: HashMap<String, MessageHandler<P>>,
     #[cfg(feature = "remote")]
-    requests: HashMap<&'static str, requests::RequestHandler<P>>,
+    requests: HashMap<&'static str, RequestHandler<P>>,
     /// The async handlers that run before the next message.
     queued: VecDeque<QueuedHandler<P>>,
 }

@@ -88,9 +88,9 @@
 )]
 #![deny(unsafe_code)] // Allowed only in `mailbox`, for two foreign calls, and to link a Windows library.
 
-// The inner layer is `clock`, `future`, `mailbox`, `panic`, `runtime`, `tracked` and `upid`. These modules
-// import only each other, which `tests/layers.rs` checks. They reach actors and nodes through
-// `mailbox::Drive`, `runtime::WatchedNode` and `runtime::defer_cleanup`.
+// `tests/layers.rs` lists the layers, and checks that no module imports from one above its own. The runtime reaches
+// actors through `mailbox::Drive`, `runtime::WatchedNode` and `runtime::defer_cleanup`. A node reaches its HTTP server
+// and other nodes through `node::Attachment`, and `start` puts them together.
 
 mod address;
 #[doc(alias("backpressure", "mailbox"))]

@@ -14,8 +14,9 @@ impl NodeBuilder {
     ///
     /// # Errors
     ///
-    /// Fails if the address is [unprotected](Self::bind) or cannot be bound, a custom network rejects the node, or the worker threads cannot
-    /// be spawned. Also fails if [`tokio_time`](Self::tokio_time) is combined with a clock or a scheduler.
+    /// Fails if the address is [unprotected](Self::bind) or cannot be bound, a custom network rejects the node, or
+    /// the worker threads cannot be spawned. Also fails if [`tokio_time`](Self::tokio_time) is combined with a clock or
+    /// a scheduler.
     ///
     /// # Panics
     ///

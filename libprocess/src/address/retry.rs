@@ -17,13 +17,6 @@ impl Retryable for TimedAskError {
     }
 }
 
-#[cfg(feature = "remote")]
-impl Retryable for crate::remote::AskError {
-    fn is_retryable(&self) -> bool {
-        !self.handler_may_have_run() && !matches!(self, Self::InvalidRequest(_))
-    }
-}
-
 impl Node {
     /// Calls `ask` up to `attempts` times, at least once, and waits on the node's clock between the attempts. It
     /// repeats an ask only if its handler [has not run](Retryable), so the handler runs at most once.

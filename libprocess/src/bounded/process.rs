@@ -173,10 +173,12 @@ impl<P: Process> AnyProcess for Bounded<P> {
     }
 
     #[cfg(feature = "remote")]
-    fn request(&self, request: crate::remote::IncomingRequest) {
+    fn request(&self, request: Box<dyn crate::context::NamedRequest>) {
         match <dyn Capacity>::try_reserve(self) {
-            Ok(permit) => _ = self.push_job(permit, Wakeup::Nearby, Box::new(|body| request.dispatch(body))),
-            Err(_) => request.reject(crate::remote::AskError::Overloaded),
+            Ok(permit) => {
+                _ = self.push_job(permit, Wakeup::Nearby, Box::new(|body| body.handle_request(request)))
+            }
+            Err(_) => request.refuse(crate::context::RequestRefusal::MailboxFull),
         }
     }
 

@@ -1,52 +1,44 @@
-//! Registration of handlers for remote asks.
+//! Requests that select their handler by name, and come from a layer that does not know the actor's type.
 
+use std::any::Any;
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::Context;
-use crate::remote::{IncomingRequest, Request};
-use crate::{AsyncMessageHandler, Future, Process, Promise};
+use crate::Process;
+use crate::runner::Body;
 
-pub(super) type RequestHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, IncomingRequest) + Send + Sync>;
+/// A request that its handler downcasts and answers.
+pub(crate) trait NamedRequest: Any + Send {
+    fn name(&self) -> Cow<'_, str>;
 
-/// Handlers for [remote asks](crate::remote::RemotePid::ask). Requires the `remote` feature.
-#[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
+    /// Called when the request's turn has come. Returns `None` if it has answered itself instead.
+    fn admit(self: Box<Self>) -> Option<Box<dyn NamedRequest>>;
+
+    fn refuse(self: Box<Self>, reason: RequestRefusal);
+}
+
+/// The reason why a request does not reach a handler.
+pub(crate) enum RequestRefusal {
+    MailboxFull,
+    NoHandler,
+}
+
+pub(crate) type RequestHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, Box<dyn NamedRequest>) + Send + Sync>;
+
 impl<P: Process> Context<P> {
-    /// Installs the handler for requests of type `Q`, replacing any for the same name. Its result is the reply.
-    ///
-    /// Any client that can connect to the node can send requests, unless [TLS](crate::tls) requires a certificate.
-    pub fn install_request<Q: Request>(
-        &mut self,
-        handler: impl Fn(&mut P, &mut Context<P>, Q) -> Q::Reply + Send + Sync + 'static,
-    ) {
-        self.install_request_future(move |process, cx, request: Q| {
-            Future::ready(handler(process, cx, request))
-        });
+    pub(crate) fn set_request_handler(&mut self, name: &'static str, handler: RequestHandler<P>) {
+        self.extra().handlers.requests.insert(name, handler);
     }
+}
 
-    /// Like [`Context::install_request`], for an [async handler](AsyncMessageHandler). Once it has started, it
-    /// finishes even if its caller goes away, unless you [say otherwise](Request::CANCEL_ON_DROP).
-    pub fn install_request_async<Q: Request>(&mut self, handler: impl AsyncMessageHandler<P, Q, Q::Reply>) {
-        self.install_request_future(move |_, cx, request: Q| {
-            let (promise, reply) = Promise::pair();
-            cx.queue_async_with(Some(promise), handler.clone(), (request,));
-            reply
-        });
-    }
-
-    /// Like [`Context::install_request`], for a handler that returns a future of the reply. The actor handles other
-    /// messages in the meantime. If the caller goes away, the future's promise is no longer
-    /// [wanted](Promise::is_wanted), but its operation goes on, unless you [say otherwise](Request::CANCEL_ON_DROP).
-    pub fn install_request_future<Q: Request>(
-        &mut self,
-        handler: impl Fn(&mut P, &mut Context<P>, Q) -> Future<Q::Reply> + Send + Sync + 'static,
-    ) {
-        let respond: RequestHandler<P> = Arc::new(move |process, cx, incoming| {
-            incoming.respond(|request: Q| handler(process, cx, request))
-        });
-        self.extra().handlers.requests.insert(Q::NAME, respond);
-    }
-
-    pub(crate) fn request_handler(&self, name: &str) -> Option<RequestHandler<P>> {
-        self.extra.as_ref()?.handlers.requests.get(name).cloned()
+impl<P: Process> Body<P> {
+    pub(crate) fn handle_request(&mut self, request: Box<dyn NamedRequest>) {
+        let Some(request) = request.admit() else { return };
+        let handler = self.cx.extra.as_ref().and_then(|extra| extra.handlers.requests.get(&*request.name()));
+        match handler {
+            Some(handler) => Arc::clone(handler)(&mut self.process, &mut self.cx, request),
+            None => request.refuse(RequestRefusal::NoHandler),
+        }
     }
 }

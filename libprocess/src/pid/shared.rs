@@ -85,7 +85,7 @@ pub(crate) trait AnyProcess: Any + Send + Sync {
     fn exited(&self, pid: Upid);
     /// Delivers a remote request, or answers it with an error.
     #[cfg(feature = "remote")]
-    fn request(&self, request: crate::remote::IncomingRequest);
+    fn request(&self, request: Box<dyn crate::context::NamedRequest>);
     /// Terminates the actor, skipping its queued messages and canceling its async handler.
     fn terminate(self: Arc<Self>);
     /// Requests a graceful shutdown.
@@ -378,8 +378,8 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
     }
 
     #[cfg(feature = "remote")]
-    fn request(&self, request: crate::remote::IncomingRequest) {
-        super::tell(self, Wakeup::Nearby, |body: &mut Body<P>| request.dispatch(body));
+    fn request(&self, request: Box<dyn crate::context::NamedRequest>) {
+        super::tell(self, Wakeup::Nearby, |body: &mut Body<P>| body.handle_request(request));
     }
 
     fn terminate(self: Arc<Self>) {

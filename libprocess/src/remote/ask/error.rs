@@ -54,6 +54,12 @@ impl AskError {
     }
 }
 
+impl crate::Retryable for AskError {
+    fn is_retryable(&self) -> bool {
+        !self.handler_may_have_run() && !matches!(self, Self::InvalidRequest(_))
+    }
+}
+
 impl fmt::Display for AskError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("remote ask failed: ")?;

@@ -12,6 +12,7 @@ use super::error::AskError;
 use super::server::IncomingRequest;
 use super::wire;
 use crate::bounded::{Capacity, Refused};
+use crate::runner::Body;
 use crate::runtime::Wakeup;
 use crate::{Address, Node, Process, SpawnError, panic};
 
@@ -183,9 +184,9 @@ impl RawRequest {
             Err(Refused::Ended) => return self.reject(AskError::ShuttingDown),
         };
         let mut queued = Queued { request: Some(self.0), mailbox: Arc::downgrade(&sink) as _ };
-        let dispatch = Box::new(move |body: &mut _| {
+        let dispatch = Box::new(move |body: &mut Body<P>| {
             if let Some(request) = queued.take() {
-                request.dispatch(body);
+                body.handle_request(Box::new(request));
             }
         });
         sink.push_job(permit, Wakeup::Nearby, dispatch);

@@ -1,5 +1,6 @@
 //! The asks that a node has received and not yet answered.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -12,13 +13,13 @@ use super::error::AskError;
 use super::raw::{Admission, RawRequest, Router};
 use super::wire::{self, EncodedRequest, IfGone};
 use super::{Caller, Outcome};
+use crate::context::{NamedRequest, RequestRefusal};
 use crate::future::Upstream;
 use crate::pid::AnyProcess;
 use crate::remote::Owner;
 use crate::remote::duplex::Channel;
 use crate::remote::token::Token;
-use crate::runner::Body;
-use crate::{Future, FutureError, Node, Process, Promise};
+use crate::{Future, FutureError, Node, Promise};
 
 const IN_FLIGHT_MAX: usize = 1 << 16;
 
@@ -47,28 +48,12 @@ pub(crate) struct IncomingRequest {
     /// Held until the handler has finished.
     pub(super) admission: Option<Box<dyn Admission>>,
     /// Likewise, so that the actor is not idle.
-    pending: Option<Arc<()>>,
+    pub(in crate::remote) pending: Option<Arc<()>>,
 }
 
 impl IncomingRequest {
     pub(crate) fn reject(self, error: AskError) {
         self.reply.set(Err(error));
-    }
-
-    /// Passes the request to the actor's handler, unless it has been canceled.
-    pub(crate) fn dispatch<P: Process>(mut self, body: &mut Body<P>) {
-        if self.reply.discard_requested() {
-            return self.reject(AskError::NotSent("it was canceled while it was queued".to_owned()));
-        }
-        if let Some(Err(error)) = self.admission.as_ref().map(|admission| admission.check()) {
-            return self.reject(error);
-        }
-        self.pending = Some(body.cx.pending_reply());
-        let name = String::from_utf8_lossy(&self.name);
-        match body.cx.request_handler(&name) {
-            Some(handler) => handler(&mut body.process, &mut body.cx, self),
-            None => self.reply.set(Err(AskError::NoHandler(name.into_owned()))),
-        }
     }
 
     /// Decodes the request, and replies with the outcome of the future that `handler` returns.
@@ -103,6 +88,35 @@ impl IncomingRequest {
             }
             drop((pending, admission));
         });
+    }
+}
+
+impl NamedRequest for IncomingRequest {
+    fn name(&self) -> Cow<'_, str> {
+        String::from_utf8_lossy(&self.name)
+    }
+
+    fn admit(self: Box<Self>) -> Option<Box<dyn NamedRequest>> {
+        let admitted = match &self.admission {
+            _ if self.reply.discard_requested() => {
+                Err(AskError::NotSent("it was canceled while it was queued".to_owned()))
+            }
+            Some(admission) => admission.check(),
+            None => Ok(()),
+        };
+        if let Err(error) = admitted {
+            self.reject(error);
+            return None;
+        }
+        Some(self)
+    }
+
+    fn refuse(self: Box<Self>, reason: RequestRefusal) {
+        let error = match reason {
+            RequestRefusal::MailboxFull => AskError::Overloaded,
+            RequestRefusal::NoHandler => AskError::NoHandler(self.name().into_owned()),
+        };
+        self.reject(error);
     }
 }
 
@@ -164,7 +178,7 @@ impl Node {
         let EncodedRequest { name, payload, if_gone, timeout: _ } = request;
         let request = IncomingRequest { name, payload, if_gone, reply, admission: None, pending: None };
         match recipient {
-            Recipient::Process(process) => process.request(request),
+            Recipient::Process(process) => process.request(Box::new(request)),
             Recipient::Router(router) => RawRequest(request).route(&router),
         }
     }
