@@ -1,12 +1,49 @@
-//! Checks that the inner layer of the crate uses nothing outside itself. Tests and comments are exempt.
+//! Checks that no module of the crate imports from a layer above its own. Tests and comments are exempt.
+//!
+//! A call of a method that a higher layer adds to `Node` or `Context` needs no import. The builds without that
+//! layer's feature find those.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const INNER_MODULES: [&str; 8] = ["clock", "future", "mailbox", "os", "panic", "runtime", "tracked", "upid"];
+/// The name and the modules of each layer, from the lowest to the highest.
+const LAYERS: [(&str, &str); 7] = [
+    ("runtime", "clock future mailbox os panic runtime tracked upid"),
+    ("tools", "disk exit metrics open_files resolve subprocess sync"),
+    (
+        "actors",
+        "address bounded context group keyed node pid pool process recipient runner supervision trace workers",
+    ),
+    ("http", "http routes tls"),
+    ("server", "builtin logging server"),
+    ("remote", "remote"),
+    ("assembly", "fuzz guide interop prelude start"),
+];
 
-/// The items of the inner modules that they import through the crate root.
-const INNER_ITEMS: [&str; 5] = ["Clock", "Failure", "Future", "Promise", "Upid"];
+fn source_root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("src")
+}
+
+/// Returns the modules with the indices of their layers.
+fn modules() -> BTreeMap<&'static str, usize> {
+    let layers = LAYERS.iter().enumerate();
+    layers.flat_map(|(layer, (_, modules))| modules.split(' ').map(move |module| (module, layer))).collect()
+}
+
+/// Returns the layer of each name at the crate's root: the modules, and the items that it re-exports.
+fn layers_by_name() -> BTreeMap<String, usize> {
+    let modules = modules();
+    let mut layers: BTreeMap<_, _> = modules.iter().map(|(name, layer)| (name.to_string(), *layer)).collect();
+    let root = code_of(&fs::read_to_string(source_root().join("lib.rs")).unwrap());
+    for export in root.split("pub use ").skip(1) {
+        let (module, items) = export.split_once("::").unwrap();
+        // Any layer may use the items of another crate.
+        let layer = modules.get(module).copied().unwrap_or(0);
+        layers.extend(first_segments(items).into_iter().map(|item| (item.to_owned(), layer)));
+    }
+    layers
+}
 
 /// Returns the source file of a module and those of its submodules, without tests and loom models.
 fn files_of(module: &Path) -> Vec<PathBuf> {
@@ -39,7 +76,7 @@ fn code_of(source: &str) -> String {
 /// Returns the first segment of the path at the start of `text`, or of each path in a `{...}` group.
 fn first_segments(text: &str) -> Vec<&str> {
     fn segment(path: &str) -> Option<&str> {
-        path.trim_start().split([':', ',', ';', ' ', '(', ')', '<', '>', '}', '\n']).next()
+        path.trim_start().split([':', ',', ';', ' ', '(', ')', '[', ']', '<', '>', '}', '\n']).next()
     }
     let mut segments = Vec::new();
     let mut depth = 0;
@@ -58,36 +95,50 @@ fn first_segments(text: &str) -> Vec<&str> {
     segments
 }
 
-/// Returns the names outside the layer that a file uses. `depth` is 1 for a top-level module.
-fn outer_names(source: &str, depth: usize) -> Vec<String> {
+/// Returns the names at the crate's root that a file uses. `depth` is 1 for a top-level module.
+fn root_names(source: &str, depth: usize) -> Vec<String> {
     let code = code_of(source).replace(&"super::".repeat(depth), "crate::");
-    code.split("crate::")
-        .skip(1)
-        .flat_map(first_segments)
-        .filter(|name| !INNER_MODULES.contains(name) && !INNER_ITEMS.contains(name))
-        .map(str::to_owned)
-        .collect()
+    code.split("crate::").skip(1).flat_map(first_segments).map(str::to_owned).collect()
 }
 
 #[test]
-fn inner_layer_imports_only_itself() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+fn every_module_has_a_layer() {
+    let paths = fs::read_dir(source_root()).unwrap().map(|entry| entry.unwrap().path());
+    let mut found: Vec<_> =
+        paths.map(|path| path.file_stem().unwrap().to_str().unwrap().to_owned()).collect();
+    found.retain(|name| name != "lib");
+    found.sort();
+    found.dedup();
+    assert_eq!(found, modules().into_keys().collect::<Vec<_>>());
+}
+
+#[test]
+fn no_module_imports_from_a_higher_layer() {
+    let (root, layers) = (source_root(), layers_by_name());
     let mut violations = Vec::new();
-    for file in INNER_MODULES.iter().flat_map(|module| files_of(&root.join(module))) {
-        let relative = file.strip_prefix(&root).unwrap();
-        let source = fs::read_to_string(&file).unwrap();
-        for name in outer_names(&source, relative.components().count()) {
-            violations.push(format!("{} uses crate::{name}", relative.display()));
+    for (module, layer) in modules() {
+        for file in files_of(&root.join(module)) {
+            let relative = file.strip_prefix(&root).unwrap();
+            for name in root_names(&fs::read_to_string(&file).unwrap(), relative.components().count()) {
+                // A name that the root lacks comes from the `super` of an inline module.
+                if name == "*" || layers.get(&name).is_some_and(|used| *used > layer) {
+                    let (file, layer) = (relative.display(), LAYERS[layer].0);
+                    violations.push(format!("{file}, in the layer '{layer}', uses crate::{name}"));
+                }
+            }
         }
     }
-    assert!(violations.is_empty(), "the inner layer depends on outer modules: {violations:#?}");
+    assert!(violations.is_empty(), "imports from a higher layer: {violations:#?}");
 }
 
 #[test]
 fn every_form_of_import_is_checked() {
     let cases: [(&str, &[&str]); 8] = [
         ("use crate::node::WeakNode;", &["node"]),
-        ("use crate::{\n    Node,\n    mailbox::{Cell, Turn},\n    pid::Shared,\n};", &["Node", "pid"]),
+        (
+            "use crate::{\n    Node,\n    mailbox::{Cell, Turn},\n    pid::Shared,\n};",
+            &["Node", "mailbox", "pid"],
+        ),
         ("fn watch(node: crate::Node) {}", &["Node"]),
         ("use crate::*;", &["*"]),
         ("use super::super::http;", &["http"]),
@@ -96,6 +147,6 @@ fn every_form_of_import_is_checked() {
         ("mod tests {\n    use crate::Node;\n}\nuse crate::Pid;", &["Pid"]),
     ];
     for (source, expected) in cases {
-        assert_eq!(outer_names(source, 2), expected, "{source}");
+        assert_eq!(root_names(source, 2), expected, "{source}");
     }
 }
