@@ -8,6 +8,9 @@
 //! [`ask`](crate::ask). Add the generated server to a [`Server`](crate::Server), with or without an interceptor.
 //! `examples/actors/grpc_service.rs` in the repository is a complete program.
 //!
+//! If the client cancels the call or disconnects, a request that is still queued is skipped, and an actor's handler
+//! that has started finishes. tonic drops the service's own future, so keep steps that belong together in the actor.
+//!
 //! # Calling from an actor
 //!
 //! A [`Runtime`](crate::Runtime) makes the calls, and gives a generated client its transport. An async handler can await

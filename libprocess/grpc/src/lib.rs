@@ -70,7 +70,7 @@ mod transport_error;
 pub use channel::Channel;
 pub use codec::serve_unary;
 pub use error::{ChannelError, ServerError};
-pub use handler::{ask, ask_async, ask_bounded, ask_future};
+pub use handler::{ask, ask_async, ask_future};
 pub use interceptor::{CallInterceptor, Transport};
 pub use options::CallOptions;
 pub use routes::{ServiceResponse, Services};
