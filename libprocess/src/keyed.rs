@@ -60,7 +60,7 @@
 //! |---|---|
 //! | `tell` or `send` | until the actor has started |
 //! | an ask with a timeout, local or remote | as long as another attempt begins before its deadline |
-//! | a plain ask | likewise, with a deadline 30 seconds after the first failed start that it has waited for |
+//! | a plain ask | until the starts have failed for 30 seconds since it was sent |
 //!
 //! The error of such an ask names the cause of the last failure, and says that the handler has not run.
 

@@ -30,7 +30,7 @@ pub(crate) use lifecycle::Stage;
 pub(crate) use requests::request;
 pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared};
 pub(crate) use stop_progress::{RunningStart, RunningStops, StopProgress};
-pub(crate) use transitions::{Supervision, Transitions, supervise};
+pub(crate) use transitions::{Start, Supervision, Transitions, supervise};
 pub use weak::WeakPid;
 
 /// A typed handle to a local actor, used to send it messages.

@@ -112,7 +112,8 @@ impl ClusterPid {
     /// | `NotSent` | No owner took the request before the timeout, or this node has left. |
     /// | `ConnectionLost` | The owner has crashed, cannot be reached or has lost its lease. |
     /// | `InvalidRequest` | The request or the key is too large, or the owner does not know the kind. |
-    /// | `Failed` | The actor could not start, or its handler's future has failed. |
+    /// | `StartFailed` | The actor could not start, and the timeout leaves no time for another attempt. |
+    /// | `Failed` | The handler's future has failed. |
     ///
     /// # Cancel safety
     ///

@@ -5,11 +5,12 @@ use std::sync::{Arc, Weak};
 use std::task::Waker;
 use std::time::Duration;
 
+use libprocess_stout::Time;
 use parking_lot::{Mutex, MutexGuard};
 
 use crate::bounded::{Capacity, Permit};
 use crate::runner::Job;
-use crate::{Clock, Process, Timer};
+use crate::{Clock, Failure, Process, Timer};
 
 /// The actor starts a message or the caller withdraws it, whichever comes first.
 #[derive(Default)]
@@ -28,6 +29,20 @@ struct State {
     message: Option<Message>,
     /// The queue to notify of a withdrawal.
     queue: Option<Weak<dyn Capacity>>,
+    patience: Patience,
+    /// Why the queue has given up on the message.
+    start_failure: Option<Failure>,
+}
+
+/// How long the caller waits for an actor whose start keeps failing.
+#[derive(Clone, Copy, Default)]
+enum Patience {
+    /// It has no deadline, and no start has failed yet.
+    #[default]
+    Untested,
+    /// It has no deadline, and waits for the first attempt after this time.
+    AtLeastUntil(Time),
+    Deadline(Time),
 }
 
 struct Message {
@@ -95,6 +110,48 @@ impl Ticket {
         self.0.lock().stage == Stage::Withdrawn
     }
 
+    /// Records a deadline that the caller enforces itself.
+    pub(crate) fn note_deadline(&self, deadline: Time) {
+        self.0.lock().patience = Patience::Deadline(deadline);
+    }
+
+    /// Returns whether the caller waits for the next attempt after a failed start. One without a deadline does until
+    /// `limit` after the first failure.
+    pub(crate) fn awaits_attempt(&self, now: Time, next_attempt: Time, limit: Duration) -> bool {
+        let mut state = self.0.lock();
+        match state.patience {
+            Patience::Untested => {
+                state.patience = Patience::AtLeastUntil(now + limit);
+                true
+            }
+            Patience::AtLeastUntil(end) => now < end,
+            Patience::Deadline(deadline) => next_attempt < deadline,
+        }
+    }
+
+    /// Records why the message is about to be dropped, and wakes a caller that still waits for a place.
+    pub(crate) fn fail_start(&self, failure: &Failure) {
+        let mut state = self.0.lock();
+        state.start_failure.get_or_insert_with(|| failure.clone());
+        let caller = state.caller.take();
+        drop(state);
+        if let Some(caller) = caller {
+            caller.wake();
+        }
+    }
+
+    /// Returns that reason, unless the handler has started after all.
+    pub(crate) fn start_failure(&self) -> Option<Failure> {
+        let state = self.0.lock();
+        state.start_failure.as_ref().filter(|_| state.stage != Stage::Started).cloned()
+    }
+
+    /// Returns whether there is such a reason. Otherwise `caller` is woken when there is.
+    pub(crate) fn poll_start_failure(&self, caller: &Waker) -> bool {
+        let _previous = self.0.lock().caller.replace(caller.clone());
+        self.start_failure().is_some()
+    }
+
     /// Withdraws the message. Returns `false` if its handler has already started.
     pub(super) fn withdraw(&self) -> bool {
         let mut state = self.0.lock();
@@ -106,6 +163,7 @@ impl Ticket {
 
     /// Starts the timeout on `clock`, in place of any other.
     pub(super) fn set_timeout(self: &Arc<Self>, clock: &Clock, timeout: Duration) {
+        self.note_deadline(clock.now() + timeout);
         let this = Arc::clone(self);
         let deadline = (clock.after(timeout, move || this.expire()), clock.clone());
         let mut state = self.0.lock();

@@ -80,6 +80,7 @@ impl Deadline {
             Some(ref error) if let Some(deadlock) = error.downcast_ref::<Deadlock>() => {
                 TimedAskErrorKind::Cycle(deadlock.actors.clone())
             }
+            Some(_) if let Some(failure) = self.ticket.start_failure() => TimedAskErrorKind::Failed(failure),
             Some(_) if !has_started && self.ticket.poll_expired(cx.waker()) => {
                 TimedAskErrorKind::Timeout(self.timeout)
             }

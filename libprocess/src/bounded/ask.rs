@@ -1,5 +1,6 @@
 //! The future of an ask through any handle.
 
+use std::error::Error;
 use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -8,8 +9,8 @@ use std::task::{Context, Poll, ready};
 use parking_lot::Mutex;
 
 use super::{Capacity, Push, Refused, Sending};
-use crate::FutureError;
 use crate::address::Ticket;
+use crate::{Failure, FutureError};
 
 /// The future of [`Address::ask`](crate::Address::ask). The message is queued at once if the mailbox has capacity,
 /// and otherwise while the future is polled.
@@ -126,9 +127,10 @@ impl Route {
     }
 
     fn poll_delivery(&mut self, cx: &mut Context<'_>) {
-        if let Delivery::WaitsForCapacity(sending) = &mut self.delivery
-            && let Poll::Ready(sent) = sending.get_mut().as_mut().poll(cx)
-        {
+        let Delivery::WaitsForCapacity(sending) = &mut self.delivery else { return };
+        if self.ticket.as_ref().is_some_and(|ticket| ticket.poll_start_failure(cx.waker())) {
+            self.delivery = Delivery::Done(Err(Refused::Ended));
+        } else if let Poll::Ready(sent) = sending.get_mut().as_mut().poll(cx) {
             self.delivery = Delivery::Done(sent);
         }
     }
@@ -137,9 +139,29 @@ impl Route {
     fn explain(&self, error: FutureError) -> FutureError {
         match (&error, &self.delivery) {
             (FutureError::Abandoned, Delivery::Done(Err(Refused::Full(())))) => self.mailbox.full_error(),
-            (FutureError::Abandoned, _) => self.mailbox.start_failure().map_or(error, FutureError::Failed),
+            (FutureError::Abandoned, _)
+                if let Some(cause) = self.ticket.as_ref().and_then(|it| it.start_failure()) =>
+            {
+                FutureError::Failed(NotRun(cause).into())
+            }
             _ => error,
         }
+    }
+}
+
+/// The error of an ask whose actor could not be started.
+#[derive(Debug)]
+struct NotRun(Failure);
+
+impl fmt::Display for NotRun {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}; the handler has not run", self.0)
+    }
+}
+
+impl Error for NotRun {
+    fn source(&self) -> Option<&(dyn Error + 'static)> {
+        self.0.error().source()
     }
 }
 

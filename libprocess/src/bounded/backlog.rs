@@ -108,15 +108,19 @@ impl<P> Backlog<P> {
         self.withdrawn = (self.withdrawn + 1).saturating_sub(removed.len());
         if 2 * self.withdrawn >= self.len() {
             self.withdrawn = 0;
-            for entry in std::mem::take(&mut self.entries) {
-                let list = if entry.is_withdrawn() { &mut removed } else { &mut self.entries };
-                list.push_back(entry);
-            }
+            removed.extend(self.take_if(Entry::is_withdrawn).entries);
         }
         if self.is_empty() {
             self.in_flight = None;
         }
         removed
+    }
+
+    /// Removes the messages that meet a condition.
+    pub(crate) fn take_if(&mut self, condition: impl FnMut(&Entry<P>) -> bool) -> Lost<P> {
+        let entries;
+        (entries, self.entries) = std::mem::take(&mut self.entries).into_iter().partition(condition);
+        Lost { entries, _in_flight: self.in_flight.take_if(|_| self.entries.is_empty()) }
     }
 
     /// Removes all messages.

@@ -11,7 +11,7 @@ use crate::mailbox::Cell;
 use crate::pid::{AnyProcess, Shared, tell};
 use crate::runner::{Body, Job};
 use crate::runtime::{Wakeup, poll_budget};
-use crate::{DeadLetterReason, Failure, FutureError, Node, Process, Upid};
+use crate::{DeadLetterReason, FutureError, Node, Process, Upid};
 
 /// The part of a mailbox's interface that does not depend on the actor's type.
 pub(crate) trait Capacity: Queue {
@@ -28,6 +28,8 @@ pub(crate) trait Capacity: Queue {
     }
     /// Records that the code on this thread is going to wait for a supervised actor.
     fn note_awaited(&self) {}
+    /// Records an ask without a timeout that waits for capacity.
+    fn note_waiting(&self, _ticket: &Arc<Ticket>) {}
     /// Records that the caller has withdrawn a queued ask.
     fn note_withdrawn(&self) {}
     /// Returns `true` if the mailbox will never accept a message again.
@@ -42,10 +44,6 @@ pub(crate) trait Capacity: Queue {
     /// Calls `f` when such a child is adopted.
     fn on_adoption(&self, _f: Box<dyn FnOnce(&Node) + Send>) {}
     fn consumers(self: Arc<Self>) -> Consumers;
-    /// Returns the reason why queued messages were last dropped, if no actor could be started for them.
-    fn start_failure(&self) -> Option<Failure> {
-        None
-    }
 }
 
 impl<T: Capacity> Queue for T {
@@ -198,6 +196,9 @@ impl<P: Process> dyn Sink<P> {
         match self.permits().map(|permits| permits.take()) {
             Some(None) => {
                 let ticket = self.wants_tickets().then(Arc::<Ticket>::default);
+                if let Some(ticket) = &ticket {
+                    self.note_waiting(ticket);
+                }
                 let (sink, own_ticket) = (Arc::clone(&self), ticket.clone());
                 Ask::send(
                     self,

@@ -3,7 +3,6 @@
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
-pub(crate) use super::transitions::Start;
 use super::{AnyProcess, Stage, Transitions};
 
 thread_local! {

@@ -18,6 +18,7 @@ use crate::bounded::{Backlog, Capacity, Consumers, Entry, Lost, Permit, Permits,
 use crate::pid::{Pushed, RunningStart, push_waking};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
+use crate::supervision::START_PATIENCE;
 use crate::{Context, DeadLetterReason, Failure, Node, Pid, Process, Timer, Upid, trace};
 
 pub(crate) struct WorkQueue<P> {
@@ -32,8 +33,8 @@ pub(crate) struct WorkQueue<P> {
 pub(super) struct State<P> {
     pub(super) backlog: Backlog<P>,
     pub(super) roster: Roster<Pid<P>>,
-    /// The reason why the backlog was dropped, until a worker starts.
-    pub(super) start_failure: Option<Failure>,
+    /// The asks without a timeout that have had to wait for a place.
+    overflow: Vec<Weak<Ticket>>,
     /// The idle timer, for a queue with one worker.
     pub(super) idle_check: Option<Timer>,
     /// Present while the worker of a key starts.
@@ -62,7 +63,7 @@ impl<P: Process> WorkQueue<P> {
         let state = Mutex::new(State {
             backlog: Backlog::new(bound),
             roster,
-            start_failure: None,
+            overflow: Vec::new(),
             idle_check: None,
             start: None,
             failed_workers: 0,
@@ -176,7 +177,6 @@ impl<P: Process> WorkQueue<P> {
     fn next_step(&self, slot: usize) -> (Step<P>, bool) {
         let mut state = self.state.lock();
         let is_first = state.roster.activity(slot) == Some(Activity::Starting);
-        let stale_failure = state.start_failure.take();
         let is_closed = self.managed.is_closed();
         let step = if state.roster.activity(slot) == Some(Activity::Stopping) {
             Step::Wait
@@ -200,7 +200,6 @@ impl<P: Process> WorkQueue<P> {
         } else if is_closed {
             self.managed.note_progress();
         }
-        drop(stale_failure); // Outside the lock, because it can be any error.
         (step, is_first)
     }
 
@@ -224,15 +223,26 @@ impl<P: Process> WorkQueue<P> {
         self.state.lock().roster.workers().next().cloned()
     }
 
-    /// Drops the queued messages if there is no further attempt and no other worker.
+    /// After a failed start, fails the asks that cannot wait for the next attempt, unless another worker runs. Without
+    /// a next attempt, it drops all messages.
     pub(super) fn reject_waiting(&self, failure: &Failure, next_attempt_in: Option<Duration>) {
+        let now = self.managed.node.now();
+        let can_wait = |ticket: Option<&Ticket>| {
+            next_attempt_in.is_some_and(|wait| {
+                ticket.is_none_or(|it| it.awaits_attempt(now, now + wait, START_PATIENCE))
+            })
+        };
         let mut state = self.state.lock();
-        if next_attempt_in.is_some() || state.roster.has_active_worker() {
+        if state.roster.has_active_worker() {
             return;
         }
-        let _previous = state.start_failure.replace(failure.clone());
-        let lost = state.backlog.take();
+        let lost = state.backlog.take_if(|entry| !can_wait(entry.ticket.as_deref()));
+        let overflow: Vec<_> = state.overflow.iter().filter_map(Weak::upgrade).collect();
         drop(state);
+        let queued = lost.entries.iter().filter_map(|entry| entry.ticket.as_ref());
+        for ticket in queued.chain(overflow.iter().filter(|ticket| !can_wait(Some(ticket)))) {
+            ticket.fail_start(failure);
+        }
         self.discard(lost);
     }
 
@@ -320,6 +330,16 @@ impl<P: Process> Capacity for WorkQueue<P> {
         self.len()
     }
 
+    fn note_waiting(&self, ticket: &Arc<Ticket>) {
+        let overflow = &mut self.state.lock().overflow;
+        // The cost is amortized, like that of the growth that this may avoid.
+        if overflow.len() == overflow.capacity() {
+            overflow.retain(|ticket| ticket.strong_count() > 0);
+            overflow.reserve(overflow.len());
+        }
+        overflow.push(Arc::downgrade(ticket));
+    }
+
     fn note_withdrawn(&self) {
         let removed = self.state.lock().backlog.note_withdrawn();
         drop(removed); // Outside the lock.
@@ -352,15 +372,15 @@ impl<P: Process> Capacity for WorkQueue<P> {
         let running = state.roster.workers().map(|worker| Arc::clone(&worker.shared) as _).collect();
         Consumers { running, expects_more: !state.roster.is_complete() }
     }
-
-    fn start_failure(&self) -> Option<Failure> {
-        self.state.lock().start_failure.clone()
-    }
 }
 
 impl<P: Process> Sink<P> for WorkQueue<P> {
     fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
         self.push(Entry { job: trace::job(job), permit, ticket: None }, wakeup)
+    }
+
+    fn wants_tickets(&self) -> bool {
+        true
     }
 
     fn push_ask(&self, permit: Option<Permit>, ticket: Arc<Ticket>, job: Job<P>) -> bool {

@@ -2,6 +2,7 @@
 
 use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
 
+use libprocess::bounded::Bound;
 use libprocess::keyed::Keyed;
 use libprocess::pool::Pool;
 use libprocess::supervision::{ChildSpec, Strategy, Supervisor};
@@ -203,4 +204,47 @@ async fn queue_of_a_key_is_bounded() {
     sending.await.unwrap().unwrap();
     keyed.shutdown().await.unwrap();
     assert_eq!(database.writes.load(SeqCst), 32_770);
+}
+
+#[tokio::test(start_paused = true)]
+async fn asks_wait_as_long_as_they_can_and_then_learn_the_cause() {
+    let (database, node) = Database::with_node(Health::Refuses).await;
+    let create = database.factory();
+    let key = Keyed::builder(MINUTE, move |_: &u32| create()).bounded(Bound::wait(4)).spawn(&node).get(1);
+    let began = Instant::now();
+    assert!(key.tell(Database::write));
+    let (short, long) =
+        (key.ask_timeout(10 * SECOND, Database::write), key.ask_timeout(10 * MINUTE, Database::write));
+    let queued = key.ask(Database::write);
+
+    let error = short.await.unwrap_err();
+    assert!(error.to_string().ends_with("connection refused; the handler has not run"), "{error}");
+    assert_eq!(began.elapsed().as_secs(), 6, "the next attempt is after the deadline");
+    let expected = "cannot start process 1: connection refused; the handler has not run";
+    assert_eq!(queued.await.unwrap_err().to_string(), expected);
+    assert_eq!(began.elapsed().as_secs(), 32);
+
+    assert!(key.tell(Database::write) && key.tell(Database::write) && !key.tell(Database::write));
+    let without_a_place = key.ask(Database::write);
+    assert_eq!(without_a_place.await.unwrap_err().to_string(), expected);
+
+    database.set(Health::Up);
+    long.await.unwrap();
+    key.ask(|_, _| ()).await.unwrap();
+    assert_eq!(database.writes.load(SeqCst), 4);
+}
+
+#[tokio::test(start_paused = true)]
+async fn expired_and_canceled_asks_free_their_places_behind_a_stuck_handler() {
+    let (_, node) = Database::with_node(Health::Up).await;
+    let key = Keyed::builder(MINUTE, |_: &u32| Table::default()).bounded(Bound::wait(3)).spawn(&node).get(1);
+    key.tell_async(async |_, _| std::future::pending().await);
+    sleep(SECOND).await;
+    assert!(key.tell(|_, _| ()));
+    let (_expiring, canceled) = (key.ask_timeout(SECOND, Table::rows), key.ask(Table::rows).cancel_on_drop());
+    assert!(!key.tell(|_, _| ()));
+    drop(canceled);
+    assert!(key.tell(|_, _| ()) && !key.tell(|_, _| ()));
+    sleep(2 * SECOND).await;
+    assert!(key.tell(|_, _| ()));
 }

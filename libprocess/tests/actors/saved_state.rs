@@ -245,7 +245,8 @@ async fn start_that_hangs_is_canceled_and_repeated() {
     }
     let create = move |_: &u32| Slow(starts.lock().unwrap().next() < Some(3));
     let slow = Keyed::builder(MINUTE, create).start_timeout(SECOND).start_attempts(2).spawn(&node).get(1);
-    for expected in [Some("cannot start process 1: the start took longer than 1s".to_owned()), None] {
+    let cause = "the start took longer than 1s";
+    for expected in [Some(format!("cannot start process 1: {cause}; the handler has not run")), None] {
         let asked = slow.ask(|_, _| ());
         clock.advance(3 * SECOND).await;
         assert_eq!(asked.await.err().map(|error| error.to_string()), expected);

@@ -26,6 +26,8 @@ pub enum AskError {
     NoHandler(String),
     /// The actor's mailbox is full, even if its policy is to wait, or its node already has 65,536 requests in flight.
     Overloaded,
+    /// An actor that is started on demand could not start before the deadline, for this reason.
+    StartFailed(String),
     /// The remote node is shutting down.
     ShuttingDown,
     /// The request could not be encoded or decoded, or is too large.
@@ -47,6 +49,7 @@ impl AskError {
             | Self::NoSuchProcess
             | Self::NoHandler(_)
             | Self::Overloaded
+            | Self::StartFailed(_)
             | Self::ShuttingDown
             | Self::InvalidRequest(_)
             | Self::NotSent(_) => false,
@@ -73,6 +76,7 @@ impl fmt::Display for AskError {
             Self::NoSuchProcess => f.write_str("the node has no actor with this id"),
             Self::NoHandler(name) => write!(f, "the actor has no handler for '{name}'"),
             Self::Overloaded => f.write_str("the actor has too many pending requests"),
+            Self::StartFailed(cause) => write!(f, "{cause}; the handler has not run"),
             Self::ShuttingDown => f.write_str("the remote node is shutting down"),
             Self::InvalidRequest(cause) => write!(f, "invalid request: {cause}"),
             Self::NotSent(cause) => write!(f, "the request was not sent: {cause}"),

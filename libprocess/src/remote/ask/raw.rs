@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::fmt;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use parking_lot::RwLock;
@@ -11,9 +11,9 @@ use tracing::error;
 use super::error::AskError;
 use super::server::IncomingRequest;
 use super::wire;
+use crate::address::Ticket;
 use crate::bounded::{Capacity, Refused};
 use crate::runner::Body;
-use crate::runtime::Wakeup;
 use crate::{Address, Node, Process, SpawnError, panic};
 
 pub(super) type Router = Arc<dyn Fn(RawRequest) + Send + Sync>;
@@ -173,8 +173,9 @@ impl RawRequest {
 
     /// Queues the request for the [handler](crate::Context::install_request) of an actor.
     ///
-    /// If the actor does not take it, the caller gets [`AskError::Overloaded`] for a full mailbox, [`AskError::Failed`]
-    /// for an actor that could not start, and otherwise [`AskError::ShuttingDown`].
+    /// If the actor does not take it, the caller gets [`AskError::Overloaded`] for a full mailbox,
+    /// [`AskError::StartFailed`] for an actor that could not start, and otherwise [`AskError::ShuttingDown`]. A request
+    /// that expires or is canceled frees its place at once.
     pub fn forward<P: Process>(mut self, to: &impl Address<P>, admission: impl Admission) {
         self.0.admission = Some(Box::new(admission));
         let sink = to.next_mailbox().0;
@@ -183,20 +184,24 @@ impl RawRequest {
             Err(Refused::Full(())) => return self.reject(AskError::Overloaded),
             Err(Refused::Ended) => return self.reject(AskError::ShuttingDown),
         };
-        let mut queued = Queued { request: Some(self.0), mailbox: Arc::downgrade(&sink) as _ };
+        let ticket = Arc::<Ticket>::default();
+        ticket.note_deadline(self.0.deadline);
+        let canceled = Arc::clone(&ticket);
+        self.0.reply.on_discard(move || canceled.close());
+        let mut queued = Queued { request: Some(self.0), ticket: Arc::clone(&ticket) };
         let dispatch = Box::new(move |body: &mut Body<P>| {
             if let Some(request) = queued.take() {
                 body.handle_request(Box::new(request));
             }
         });
-        sink.push_job(permit, Wakeup::Nearby, dispatch);
+        sink.push_ask(permit, ticket, dispatch);
     }
 }
 
 /// A request in a mailbox. If it is dropped there, the caller learns that the handler has not run.
 struct Queued {
     request: Option<IncomingRequest>,
-    mailbox: Weak<dyn Capacity>,
+    ticket: Arc<Ticket>,
 }
 
 impl Queued {
@@ -208,10 +213,11 @@ impl Queued {
 impl Drop for Queued {
     fn drop(&mut self) {
         let Some(request) = self.take() else { return };
-        let start_failure = self.mailbox.upgrade().and_then(|mailbox| mailbox.start_failure());
-        request.reject(
-            start_failure.map_or(AskError::ShuttingDown, |cause| AskError::Failed(cause.to_string())),
-        );
+        match self.ticket.start_failure() {
+            Some(cause) => request.reject(AskError::StartFailed(cause.to_string())),
+            None if request.reply.discard_requested() => request.skip(),
+            None => request.reject(AskError::ShuttingDown),
+        }
     }
 }
 

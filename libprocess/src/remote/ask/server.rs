@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use libprocess_stout::Time;
 use parking_lot::Mutex;
 
 use super::codec::{Codec, Request};
@@ -44,6 +45,7 @@ pub(crate) struct IncomingRequest {
     pub(super) name: Bytes,
     pub(super) payload: Bytes,
     if_gone: IfGone,
+    pub(super) deadline: Time,
     pub(super) reply: Promise<Outcome>,
     /// Held until the handler has finished.
     pub(super) admission: Option<Box<dyn Admission>>,
@@ -54,6 +56,11 @@ pub(crate) struct IncomingRequest {
 impl IncomingRequest {
     pub(crate) fn reject(self, error: AskError) {
         self.reply.set(Err(error));
+    }
+
+    /// Answers a request that has been canceled.
+    pub(super) fn skip(self) {
+        self.reject(AskError::NotSent("it was canceled while it was queued".to_owned()));
     }
 
     /// Decodes the request, and replies with the outcome of the future that `handler` returns.
@@ -175,8 +182,10 @@ impl Node {
                 node.remote().unwatch(from.pid.address(), number);
             }
         });
-        let EncodedRequest { name, payload, if_gone, timeout: _ } = request;
-        let request = IncomingRequest { name, payload, if_gone, reply, admission: None, pending: None };
+        let EncodedRequest { name, payload, if_gone, timeout } = request;
+        let deadline = self.now() + timeout;
+        let request =
+            IncomingRequest { name, payload, if_gone, deadline, reply, admission: None, pending: None };
         match recipient {
             Recipient::Process(process) => process.request(Box::new(request)),
             Recipient::Router(router) => RawRequest(request).route(&router),

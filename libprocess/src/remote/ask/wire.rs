@@ -118,6 +118,7 @@ fn encode_error(error: &AskError) -> (u8, &[u8]) {
         AskError::InvalidReply(cause) => (7, cause.as_str()),
         AskError::Failed(cause) => (8, cause.as_str()),
         AskError::NotSent(cause) => (9, cause.as_str()),
+        AskError::StartFailed(cause) => (10, cause.as_str()),
     };
     (status, &text.as_bytes()[..text.floor_char_boundary(ERROR_BYTES_MAX)])
 }
@@ -133,6 +134,7 @@ fn decode_error(status: u8, text: &[u8]) -> AskError {
         6 => AskError::InvalidRequest(text),
         7 => AskError::InvalidReply(text),
         9 => AskError::NotSent(text),
+        10 => AskError::StartFailed(text),
         _ => AskError::Failed(text),
     }
 }
@@ -221,7 +223,7 @@ mod tests {
 
     #[test]
     fn every_status_round_trips() {
-        for status in 1..=9 {
+        for status in 1..=10 {
             assert_eq!(encode_error(&decode_error(status, b"cause")).0, status);
         }
     }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Entry, Supervisor};
-use crate::pid::AnyProcess;
-use crate::pid::lineage::{Lineage, Start};
+use crate::pid::lineage::Lineage;
+use crate::pid::{AnyProcess, Start};
 use crate::supervision::child::OnAwaited;
 use crate::supervision::plan::Key;
 use crate::{Context, Exit, FutureError};
