@@ -17,7 +17,7 @@
 //! # });
 //! ```
 //!
-//! # Four ways to send
+//! # Ways to send
 //!
 //! A `Pid`, a bounded mailbox, a supervised child, a group, a pool and a keyed actor all take the same verbs. They come
 //! from the [`Address`](crate::Address) trait, which is in the [prelude](crate::prelude). Take an `impl Address<P>` to
@@ -28,6 +28,7 @@
 //! | send without waiting | [`tell`](crate::Address::tell) | [`tell_async`](crate::Address::tell_async) |
 //! | send, waiting for room in a [bounded mailbox](super::backpressure) | [`send`](crate::Address::send) | [`send_async`](crate::Address::send_async) |
 //! | get a reply | [`ask`](crate::Address::ask) | [`ask_async`](crate::Address::ask_async) |
+//! | get a reply that the handler defers | [`ask_future`](crate::Address::ask_future) | |
 //! | get a reply within a time limit | [`ask_timeout`](crate::Address::ask_timeout) | [`ask_async_timeout`](crate::Address::ask_async_timeout) |
 //!
 //! # Async handlers
@@ -105,23 +106,23 @@
 //!
 //! # Deadlocks
 //!
-//! An async handler holds its actor, so two that await asks to each other's actors could never finish. The node finds
-//! such a cycle within 100 milliseconds, through any kind of handle and in start and stop hooks. One of the asks fails
-//! with a [`Deadlock`](crate::Deadlock) that names the actors, its handler never runs, and all actors go on. To avoid the
-//! cycle, let one side `tell`, or wait in a [task](super::tasks).
+//! An async handler holds its actor, so two that await asks to each other's actors could never finish. The node
+//! finds such a cycle within 100 milliseconds, through any kind of handle and in start and stop hooks. One of the
+//! asks fails with a [`Deadlock`](crate::Deadlock) that names the actors, its handler never runs, and all actors
+//! go on. To avoid the cycle, let one side `tell`, or wait in a [task](super::tasks).
 //!
-//! The node sees only asks among its own actors that a handler awaits itself. Use a timeout if a cycle can pass through
-//! a task, a channel, a `send` to a full mailbox, another node, or a key that waits for
+//! The node sees only asks among its own actors that a handler awaits itself. Use a timeout if a cycle can pass
+//! through a task, a channel, a `send` to a full mailbox, another node, or a key that waits for
 //! [room to start](crate::keyed::KeyedBuilder::max_active).
 //!
 //! # Cancellation
 //!
-//! A handler that has started finishes, even if its caller times out, loses a `select!` or disconnects. A queued handler
-//! runs too, unless the ask has a timeout, comes through a [tower service](crate::ActorService), or is marked with
-//! [`withdraw_on_drop`](crate::bounded::Ask::withdraw_on_drop).
+//! A handler that has started finishes, even if its caller times out, loses a `select!` or disconnects. A queued
+//! handler runs too, unless the ask has a timeout, comes through a [tower service](crate::ActorService), or is
+//! marked with [`withdraw_on_drop`](crate::bounded::Ask::withdraw_on_drop).
 //!
-//! Add [`cancel_on_drop`](crate::Future::cancel_on_drop) to interrupt a handler when its caller goes away. This works for
-//! every [`Future`](crate::Future), including the calls of `libprocess-grpc`.
+//! Add [`cancel_on_drop`](crate::Future::cancel_on_drop) to interrupt a handler when its caller goes away. This
+//! works for every [`Future`](crate::Future), including the calls of `libprocess-grpc`.
 //!
 //! ```
 //! # use std::time::Duration;
