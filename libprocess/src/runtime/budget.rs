@@ -6,7 +6,7 @@ use std::mem::ManuallyDrop;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use tokio::task::coop::{RestoreOnPending, poll_proceed, unconstrained};
+use tokio::task::coop::{RestoreOnPending, has_budget_remaining, poll_proceed, unconstrained};
 
 /// How many ready futures of this crate one poll may await. tokio's budget has the same size.
 const READY_FUTURES_MAX: u8 = 128;
@@ -17,6 +17,8 @@ thread_local! {
     /// tokio grants a budget only to its tasks and inside `block_on`, where its blocking functions panic. A saved
     /// budget works anywhere. It owns nothing, so the thread needs no destructor for it.
     static SAVED: Cell<Option<ManuallyDrop<RestoreOnPending>>> = const { Cell::new(None) };
+    /// Likewise, a budget of one unit.
+    static LAST_UNIT: Cell<Option<ManuallyDrop<RestoreOnPending>>> = const { Cell::new(None) };
     /// How many more ready futures the current poll may await. `None` outside [`with_budget`].
     static READY_FUTURES_LEFT: Cell<Option<u8>> = const { Cell::new(None) };
 }
@@ -51,6 +53,22 @@ fn refill() {
 #[inline]
 pub(super) fn save() {
     SAVED.set(SAVED.take().or_else(current_budget));
+}
+
+/// Spends the rest of the current task's budget.
+///
+/// tokio then appends the task that this one has woken to the thread's queue. It would otherwise run that task out of
+/// turn, and wake another thread after every third such switch, which costs more than an ask.
+#[inline]
+pub(super) fn exhaust() {
+    drop(LAST_UNIT.take().map(ManuallyDrop::into_inner));
+    // After the first call on a thread, one step is enough.
+    for _ in 0..=u8::MAX {
+        if !has_budget_remaining() {
+            return;
+        }
+        LAST_UNIT.set(current_budget());
+    }
 }
 
 #[inline]

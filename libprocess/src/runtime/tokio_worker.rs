@@ -117,6 +117,27 @@ struct WorkerTask {
     wakers: Vec<Waker>,
     /// The runtime of the last actor, kept to avoid contention on its reference count.
     runtime: Option<Arc<Runtime>>,
+    streak: Streak,
+}
+
+/// The consecutive turns that have replied to one and the same task.
+#[derive(Default)]
+struct Streak {
+    task: usize,
+    turns: u8,
+}
+
+impl Streak {
+    fn note_turn(&mut self, replies: &[Waker]) {
+        let task = if let [only] = replies { only.data().addr() } else { 0 };
+        self.turns = if task != 0 && task == self.task { self.turns.saturating_add(1) } else { 0 };
+        self.task = task;
+    }
+
+    /// With several callers, tokio's own order is better, because their asks accumulate and share a turn.
+    fn serves_one_task(&self) -> bool {
+        self.turns >= 4
+    }
 }
 
 impl WorkerTask {
@@ -135,6 +156,7 @@ impl WorkerTask {
             }
             self.run(work);
             self.worker.handoff.end_run(&mut self.wakers);
+            self.streak.note_turn(&self.wakers);
             self.wakers.drain(..).for_each(wake);
             if !CHAINED.take() {
                 break;
@@ -187,11 +209,15 @@ impl Registry {
         let all = Arc::new(TokioWorkers { tokio, pool, workers: (1..threads).map(worker).collect() });
         known.push(Arc::downgrade(&all));
         for worker in all.workers.iter().cloned() {
-            let mut task = WorkerTask { all: Arc::clone(&all), worker, wakers: Vec::new(), runtime: None };
+            let mut task = WorkerTask { all: Arc::clone(&all), worker, wakers: Vec::new(), runtime: None, streak: Streak::default() };
             handle.spawn(poll_fn(move |cx| {
                 budget::save();
                 // As on the pool, synchronous handlers have no budget.
-                pin!(tokio::task::unconstrained(poll_fn(|cx| task.poll(cx.waker())))).poll(cx)
+                let polled = pin!(tokio::task::unconstrained(poll_fn(|cx| task.poll(cx.waker())))).poll(cx);
+                if task.streak.serves_one_task() {
+                    budget::exhaust();
+                }
+                polled
             }));
         }
         Some(all)
