@@ -62,8 +62,13 @@ impl Discard {
     }
 
     /// Drops the hooks. Their destructors may panic or complete other futures.
+    #[inline]
     pub(super) fn dispose(self) {
-        nesting::run(move || drop(self));
+        match self {
+            // The actor that this waker refers to is running.
+            Self::Hook(Hook::Wake(waker)) => drop(waker),
+            hooks => nesting::run(move || drop(hooks)),
+        }
     }
 }
 

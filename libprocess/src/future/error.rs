@@ -7,13 +7,14 @@ use std::sync::Arc;
 use crate::panic;
 
 /// The cause of a failed operation: a message or an underlying error.
+// The box makes it one word, so that the poll of a handler returns in registers.
 #[derive(Clone)]
-pub struct Failure(Arc<dyn Error + Send + Sync>);
+pub struct Failure(Arc<Box<dyn Error + Send + Sync>>);
 
 impl Failure {
     /// Returns the underlying error.
     pub fn error(&self) -> &(dyn Error + Send + Sync + 'static) {
-        &*self.0
+        &**self.0
     }
 }
 

@@ -65,6 +65,7 @@ impl<T> Promise<T> {
         Self::sharing(Shared::watching())
     }
 
+    #[inline(always)] // Otherwise the state is built on the stack and copied.
     fn sharing(shared: Shared<T>) -> (Self, Future<T>) {
         let shared = Arc::new(shared);
         (Self { shared: Arc::clone(&shared), armed: true }, Future::of(shared, 0))
