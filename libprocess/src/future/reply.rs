@@ -3,7 +3,9 @@
 use std::cell::Cell;
 use std::sync::atomic::Ordering;
 
-use super::{Future, Promise};
+#[cfg(feature = "http")]
+use super::Future;
+use super::Promise;
 
 thread_local! {
     static ABANDONED: Cell<bool> = const { Cell::new(false) };
@@ -16,7 +18,8 @@ pub(crate) fn take_abandoned_reply() -> bool {
 }
 
 impl<T> Promise<T> {
-    /// Creates the promise and the future of a reply.
+    /// Creates the promise and the future of the reply to a request from the network.
+    #[cfg(feature = "http")]
     #[inline]
     pub(crate) fn reply() -> (Self, Future<T>) {
         let (promise, future) = Self::pair();
@@ -33,6 +36,7 @@ impl<T> Promise<T> {
     }
 }
 
+#[cfg(feature = "http")]
 impl<T> Future<T> {
     #[inline]
     pub(crate) fn mark_as_reply(&self) {
