@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use libprocess::http::encode_message;
 use libprocess::trace::{TraceContext, current};
-use libprocess::{Context, Pid, Process, Promise, Upid};
+use libprocess::{Context, Node, Pid, Process, Promise, Upid};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
-use super::support::{assert_child_of, handled_by, node};
+use super::support::{assert_child_of, handled_by, node, subscribe};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -81,7 +81,8 @@ async fn local_message_is_a_child_of_its_sender() {
 #[tokio::test]
 async fn tracing_adds_exactly_one_header() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let node = node().await;
+    subscribe();
+    let node = Node::builder().simplex().start().await.unwrap();
     let (from, to) = (Upid::new("me", node.address()), Upid::new("you", listener.local_addr().unwrap()));
     let context = TraceContext::root();
     context.scope(|| node.send_raw(&from, &to, "ping", b"hi".to_vec()));
