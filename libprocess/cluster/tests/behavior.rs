@@ -853,3 +853,37 @@ fn node_that_cannot_join_says_why() {
     let (_, late) = fixture.prepare(fixture.builder());
     assert!(matches!(fixture.wait(late.join()), Err(Error::Store(StoreError::Unavailable(_)))));
 }
+
+#[test]
+fn ask_learns_why_a_key_cannot_start_and_a_tell_waits_for_the_store() {
+    /// Holds what the store has saved, or `None` while it is down.
+    struct Loader(Arc<Mutex<Option<Vec<u32>>>>);
+
+    impl Process for Loader {
+        async fn on_start(&mut self, cx: &mut Context<Self>) -> Result<(), libprocess::Failure> {
+            cx.install_request(|loader, _, _: Do| loader.0.lock().get_or_insert_default().clone());
+            cx.install_request(|loader, _, Unknown| loader.0.lock().get_or_insert_default().push(1));
+            if self.0.lock().is_some() { Ok(()) } else { Err("connection refused".into()) }
+        }
+    }
+
+    let (mut sim, leases, saved) = (Simulation::new(1), SimulatedStore::new(), Arc::new(Mutex::new(None)));
+    let (served, loaded) = (leases.clone(), Arc::clone(&saved));
+    sim.node("store", move |boot| served.serve(&boot.node));
+    let member = sim.node("member", |_| ());
+    let cluster = Cluster::builder().store(leases).spawn(sim.get(member).unwrap()).unwrap();
+    let key = cluster.keyed("loaders", LIMIT, move |_| Loader(Arc::clone(&loaded))).unwrap().get("a");
+    sim.wait(LIMIT, cluster.join()).unwrap().unwrap();
+
+    let error = sim.wait(LIMIT, key.ask(&Do::Tick)).unwrap().unwrap_err();
+    assert!(
+        matches!(&error, AskError::StartFailed(cause) if cause.ends_with("connection refused")),
+        "{error}"
+    );
+    assert!(!error.handler_may_have_run());
+
+    key.try_tell(&Unknown).unwrap();
+    sim.run_for(LIMIT);
+    *saved.lock() = Some(Vec::new());
+    assert_eq!(sim.wait(LIMIT, key.ask(&Do::Tick)), Some(Ok(vec![1])));
+}

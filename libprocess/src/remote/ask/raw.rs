@@ -9,7 +9,7 @@ use parking_lot::RwLock;
 use tracing::error;
 
 use super::error::AskError;
-use super::server::IncomingRequest;
+use super::server::{IncomingRequest, canceled_while_queued};
 use super::wire;
 use crate::address::Ticket;
 use crate::bounded::{Capacity, Refused};
@@ -213,11 +213,12 @@ impl Queued {
 impl Drop for Queued {
     fn drop(&mut self) {
         let Some(request) = self.take() else { return };
-        match self.ticket.start_failure() {
-            Some(cause) => request.reject(AskError::StartFailed(cause.to_string())),
-            None if request.reply.discard_requested() => request.skip(),
-            None => request.reject(AskError::ShuttingDown),
-        }
+        let error = match self.ticket.start_failure() {
+            Some(cause) => AskError::StartFailed(cause.to_string()),
+            None if request.reply.discard_requested() => canceled_while_queued(),
+            None => AskError::ShuttingDown,
+        };
+        request.reject(error);
     }
 }
 

@@ -58,11 +58,6 @@ impl IncomingRequest {
         self.reply.set(Err(error));
     }
 
-    /// Answers a request that has been canceled.
-    pub(super) fn skip(self) {
-        self.reject(AskError::NotSent("it was canceled while it was queued".to_owned()));
-    }
-
     /// Decodes the request, and replies with the outcome of the future that `handler` returns.
     pub(crate) fn respond<Q: Request>(self, handler: impl FnOnce(Q) -> Future<Q::Reply>) {
         let encode = |reply| {
@@ -98,6 +93,10 @@ impl IncomingRequest {
     }
 }
 
+pub(super) fn canceled_while_queued() -> AskError {
+    AskError::NotSent("it was canceled while it was queued".to_owned())
+}
+
 impl NamedRequest for IncomingRequest {
     fn name(&self) -> Cow<'_, str> {
         String::from_utf8_lossy(&self.name)
@@ -105,9 +104,7 @@ impl NamedRequest for IncomingRequest {
 
     fn admit(self: Box<Self>) -> Option<Box<dyn NamedRequest>> {
         let admitted = match &self.admission {
-            _ if self.reply.discard_requested() => {
-                Err(AskError::NotSent("it was canceled while it was queued".to_owned()))
-            }
+            _ if self.reply.discard_requested() => Err(canceled_while_queued()),
             Some(admission) => admission.check(),
             None => Ok(()),
         };
