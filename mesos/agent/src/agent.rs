@@ -26,7 +26,7 @@ impl Agent {
     /// read-only and read-write authentication realms also cover the node's own endpoints.
     /// The node is [simplex](NodeBuilder::simplex), so that no missed heartbeat breaks a link and ends tasks.
     pub fn prepare(node: NodeBuilder) -> NodeBuilder {
-        crate::access::prepare(node.simplex())
+        crate::access::prepare(node.simplex().dedicated_workers())
     }
 
     /// Starts an agent on a [prepared](Agent::prepare) node. The agent recovers the state checkpointed in its

@@ -76,7 +76,7 @@ impl Master {
     /// built-in endpoints require the same authentication as the master's read-only and read-write endpoints.
     /// The node is [simplex](NodeBuilder::simplex), so that no missed heartbeat breaks a link and ends tasks.
     pub fn prepare(node: NodeBuilder) -> NodeBuilder {
-        crate::access::prepare(node.simplex())
+        crate::access::prepare(node.simplex().dedicated_workers())
     }
 
     /// Starts a master on a [prepared](Master::prepare) node, as the process `master`.

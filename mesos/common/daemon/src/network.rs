@@ -84,6 +84,7 @@ impl NetworkFlags {
         // A broken link ends tasks, so missed heartbeats must not break one.
         let mut node = Node::builder()
             .simplex()
+            .dedicated_workers()
             .runtime_shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT)
             .bind(SocketAddr::new(ip, port))
             .open_to_anyone()
