@@ -108,6 +108,7 @@ pub enum Reach {
     Either,
 }
 
+#[cfg(any(feature = "remote", feature = "tls"))]
 impl dyn AccessPolicy {
     /// Returns the configuration for a connection to an address, and whether plain text may replace it.
     pub(crate) fn tls_toward(&self, to: SocketAddr) -> Option<(Tls, bool)> {
