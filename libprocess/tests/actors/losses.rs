@@ -34,7 +34,7 @@ impl Process for Saver {
         match self.0 {
             HookFails => return Err("cannot save".into()),
             HookHangs => std::future::pending().await,
-            Message => _ = cx.pid().tell(|_, _| ()),
+            Message => cx.pid().tell(|_, _| ()),
             _ => {}
         }
         Ok(())
