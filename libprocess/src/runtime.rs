@@ -6,7 +6,7 @@
 //! | The actor | runs on |
 //! |---|---|
 //! | is idle, and a tokio task asks it or wakes its async handler | that task's thread, as soon as the task waits |
-//! | is of a type that has recently blocked | threads of that type, up to 512, which start on demand |
+//! | is of a type that has recently been slow | threads of that type, which start on demand |
 //! | otherwise | a worker |
 //!
 //! All nodes of a program share the workers, one per core unless `LIBPROCESS_NUM_WORKER_THREADS` is set. A node with
@@ -19,9 +19,9 @@
 //! `false`. So does one that blocks until a tokio task has run, which is `block_on` by other means.
 //!
 //! **A handler that merely blocks**, on a file, a database or a mutex, needs no setting. Every 10 ms, a monitor thread
-//! looks for turns that last another half millisecond. If the thread is asleep, the actor's type moves to threads of its
-//! own, until it has gone 10,000 turns without that. If the thread computes, the type stays on the workers while its turns
-//! average over 50 µs. Only Linux tells the two apart; elsewhere both move.
+//! looks for turns that last another half millisecond, and moves the actor's type to threads of its own. If the thread
+//! was asleep, the type gets up to 512 of them, until it has gone 10,000 turns without that. If it was computing, the type
+//! gets one per core, while its turns average over 250 µs. Only Linux tells the two apart; elsewhere both count as asleep.
 //!
 //! The first slow turn holds its thread. Within 20 ms, the monitor moves the waiting actors and replies elsewhere, and has
 //! another thread poll tokio's sockets and timers. On a tokio thread, the last task that the handler has spawned or
@@ -148,7 +148,7 @@ pub(crate) struct Runtime {
     handlers: Handlers,
     /// Started by the first actor that runs on its caller's thread. A single-threaded runtime has none.
     tokio_workers: OnceLock<Option<Arc<TokioWorkers>>>,
-    /// The threads of each actor type that has blocked.
+    /// The threads of each actor type that has been slow.
     moved: Mutex<HashMap<ActorType, Arc<BlockingThreads>>>,
 }
 
@@ -296,12 +296,11 @@ impl Runtime {
     }
 
     fn wake_from_outside(&self, pool: &'static Pool, work: Work, wakeup: Wakeup, may_block: bool) {
-        let slow = work.slow_type();
-        let Err(work) = self.move_if_blocking(slow, work) else { return };
+        let Err(work) = self.move_if_slow(pool, work) else { return };
         if matches!(wakeup, Wakeup::Pool) {
             return pool.inject(work);
         }
-        if slow.is_some() || may_block || self.handlers == Handlers::Dedicated {
+        if may_block || self.handlers == Handlers::Dedicated {
             return pool.inject_for_caller(work);
         }
         match self.tokio_workers.get_or_init(|| pool.monitor.tokio_workers.get(pool, &self.tokio)) {
@@ -310,27 +309,35 @@ impl Runtime {
         }
     }
 
-    /// Passes the actor of a type that blocks to the threads of that type, and returns any other.
+    /// Passes the actor of a slow type to the threads of that type. Returns any other, and one that can get no thread.
     #[inline]
-    fn move_if_blocking(&self, slow: Option<&SlowType>, work: Work) -> Result<(), Work> {
-        match work.actor_type().filter(|_| slow.is_some_and(SlowType::blocks)) {
-            Some(actor_type) => self.threads_of(actor_type).schedule(work),
+    fn move_if_slow(&self, pool: &Pool, work: Work) -> Result<(), Work> {
+        match work.actor_type().filter(|actor_type| actor_type.slow().is_some()) {
+            Some(actor_type) => self.move_slow(pool, actor_type, work),
             None => Err(work),
         }
     }
 
     #[cold]
-    fn threads_of(&self, actor_type: ActorType) -> Arc<BlockingThreads> {
-        Arc::clone(
-            self.moved.lock().entry(actor_type).or_insert_with(|| BlockingThreads::new(MOVED_THREADS_MAX)),
-        )
+    fn move_slow(&self, pool: &Pool, actor_type: ActorType, work: Work) -> Result<(), Work> {
+        let threads = self.threads_of(actor_type);
+        threads.set_limit(if actor_type.blocks() { MOVED_THREADS_MAX } else { pool.idle.workers() });
+        threads.schedule(work)
     }
 
-    /// Runs the actor of a slow type on this worker, or passes it on.
-    #[cold]
-    fn run_slow(&self, slow: &SlowType, work: Work) -> Option<Work> {
-        let work = self.move_if_blocking(Some(slow), work).err()?;
-        slow.account(|| work.run(self))
+    fn threads_of(&self, actor_type: ActorType) -> Arc<BlockingThreads> {
+        let mut moved = self.moved.lock();
+        Arc::clone(moved.entry(actor_type).or_insert_with(|| BlockingThreads::new(MOVED_THREADS_MAX)))
+    }
+
+    /// Frees what may wait behind a stalled thread that is not a worker.
+    fn relieve(&self) {
+        // It may be the thread that last polled tokio's sockets and timers. A new task wakes another one.
+        drop(self.tokio.spawn(async {}));
+        // Its type may have computed until now.
+        let moved = self.moved.lock();
+        let blocking = moved.iter().filter(|(actor_type, _)| actor_type.blocks());
+        blocking.for_each(|(_, threads)| threads.set_limit(MOVED_THREADS_MAX));
     }
 
     /// Passes on the turn of an actor that may block, or returns it if it can run on this thread. `own` are the

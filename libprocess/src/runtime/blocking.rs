@@ -1,4 +1,4 @@
-//! Threads for actors whose handlers block.
+//! Threads for actors whose handlers block or are slow.
 
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -8,7 +8,7 @@ use std::time::Duration;
 use parking_lot::{Condvar, Mutex, MutexGuard};
 use tracing::warn;
 
-use super::Work;
+use super::{Wakeup, Work};
 use crate::panic;
 
 /// How long a thread waits for work before it exits.
@@ -25,7 +25,6 @@ pub(super) fn is_blocking_thread() -> bool {
 
 /// A limited number of threads, which are started on demand.
 pub(crate) struct BlockingThreads {
-    threads_max: usize,
     state: Mutex<State>,
     has_work: Condvar,
 }
@@ -33,6 +32,7 @@ pub(crate) struct BlockingThreads {
 #[derive(Default)]
 struct State {
     queue: VecDeque<Work>,
+    threads_max: usize,
     threads: usize,
     /// The threads without work, including those that are still starting.
     idle: usize,
@@ -40,59 +40,73 @@ struct State {
 
 impl std::fmt::Debug for BlockingThreads {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("BlockingThreads").field("threads_max", &self.threads_max).finish_non_exhaustive()
+        f.debug_struct("BlockingThreads").finish_non_exhaustive()
     }
 }
 
 impl BlockingThreads {
     pub(crate) fn new(threads_max: usize) -> Arc<Self> {
-        Arc::new(Self { threads_max: threads_max.max(1), state: Mutex::default(), has_work: Condvar::new() })
+        let state = State { threads_max: threads_max.max(1), ..State::default() };
+        Arc::new(Self { state: Mutex::new(state), has_work: Condvar::new() })
     }
 
     pub(super) fn is_current(&self) -> bool {
         CURRENT.get() == std::ptr::from_ref(self).addr()
     }
 
+    /// Changes the limit. Threads above it exit after their turn.
+    pub(super) fn set_limit(self: &Arc<Self>, threads_max: usize) {
+        let mut state = self.state.lock();
+        state.threads_max = threads_max;
+        self.start_threads(&mut state, 0);
+    }
+
     /// Queues the turn of an actor. Returns it if there is no thread, and none can be started.
     pub(super) fn schedule<T: Into<Work>>(self: &Arc<Self>, turn: T) -> Result<(), T> {
-        let Some(mut state) = self.find_thread() else { return Err(turn) };
+        let mut state = self.state.lock();
+        self.start_threads(&mut state, 1);
+        if state.threads == 0 {
+            return Err(turn);
+        }
         state.queue.push_back(turn.into());
         drop(state);
         self.has_work.notify_one();
         Ok(())
     }
 
-    /// Starts a thread unless one is idle. Returns `None` if there is no thread at all.
-    fn find_thread(self: &Arc<Self>) -> Option<MutexGuard<'_, State>> {
+    /// Starts threads until the queued turns and `more` others each have one.
+    fn start_threads(self: &Arc<Self>, state: &mut State, more: usize) {
         static WARNING: Once = Once::new();
-        let mut state = self.state.lock();
-        if state.queue.len() >= state.idle && state.threads < self.threads_max {
+        while state.queue.len() + more > state.idle && state.threads < state.threads_max {
             let this = Arc::clone(self);
-            match std::thread::Builder::new().name("blocking".to_owned()).spawn(move || this.serve()) {
-                Ok(_) => (state.threads, state.idle) = (state.threads + 1, state.idle + 1),
-                Err(error) => {
-                    WARNING.call_once(|| warn!(%error, "failed to start a thread for blocking actors"))
-                }
+            if let Err(error) =
+                std::thread::Builder::new().name("blocking".to_owned()).spawn(move || this.serve())
+            {
+                return WARNING.call_once(|| warn!(%error, "failed to start a thread for blocking actors"));
             }
+            (state.threads, state.idle) = (state.threads + 1, state.idle + 1);
         }
-        (state.threads > 0).then_some(state)
     }
 
     fn serve(&self) {
         CURRENT.set(std::ptr::from_ref(self).addr());
-        let mut state = self.state.lock();
-        loop {
-            while let Some(work) = state.queue.pop_front() {
-                state.idle -= 1;
-                // An actor catches its own panics. If one escapes anyway, keep the thread.
-                MutexGuard::unlocked(&mut state, || drop(panic::catch(|| run(work))));
-                state.idle += 1;
-            }
-            if self.has_work.wait_for(&mut state, IDLE_TIMEOUT).timed_out() && state.queue.is_empty() {
-                (state.threads, state.idle) = (state.threads - 1, state.idle - 1);
-                return;
+        let (mut state, mut has_timed_out) = (self.state.lock(), false);
+        while state.threads <= state.threads_max {
+            match state.queue.pop_front() {
+                Some(work) => {
+                    state.idle -= 1;
+                    // An actor catches its own panics. If one escapes anyway, keep the thread.
+                    MutexGuard::unlocked(&mut state, || drop(panic::catch(|| run(work))));
+                    state.idle += 1;
+                    has_timed_out = false;
+                }
+                None if has_timed_out => break,
+                None => has_timed_out = self.has_work.wait_for(&mut state, IDLE_TIMEOUT).timed_out(),
             }
         }
+        (state.threads, state.idle) = (state.threads - 1, state.idle - 1);
+        // This thread may have been woken for a turn that it leaves.
+        self.has_work.notify_one();
     }
 }
 
@@ -106,6 +120,6 @@ fn run(work: Work) {
         }
     });
     if let Some(more) = more {
-        runtime.schedule(more);
+        runtime.wake(more, Wakeup::Pool, true);
     }
 }

@@ -181,18 +181,16 @@ impl Watcher {
     }
 
     fn relieve_other_threads(&self) {
-        let mut wakes_tokio = false;
+        let mut relieves = false;
         for (thread, observer) in &self.other_threads {
             let Some(stall) = thread.upgrade().and_then(|thread| observer.look_again(&thread)) else {
                 continue;
             };
-            wakes_tokio |= (stall.ticks + 1).is_power_of_two();
+            relieves |= (stall.ticks + 1).is_power_of_two();
             report(self.pool, &stall);
         }
-        if wakes_tokio {
-            // The stalled thread may be the one that last polled tokio's sockets and timers. Spawning a task wakes
-            // another tokio thread.
-            self.pool.monitor.nodes().iter().for_each(|node| drop(node.runtime().tokio.spawn(async {})));
+        if relieves {
+            self.pool.monitor.nodes().iter().for_each(|node| node.runtime().relieve());
         }
     }
 

@@ -16,7 +16,7 @@ use crate::os::thread_time;
 
 const BLOCKING_TURNS: u32 = 10_000;
 /// A turn that takes longer than this loses little by switching threads.
-const FAST_TURN: Duration = Duration::from_micros(50);
+const FAST_TURN: Duration = Duration::from_micros(250);
 /// Enough to measure a few turns.
 const ACCOUNT_MIN: Duration = FAST_TURN.saturating_mul(8);
 const ACCOUNT_MAX: Duration = FAST_TURN.saturating_mul(BLOCKING_TURNS);
@@ -85,6 +85,10 @@ impl ActorType {
         if is_vacant { None } else { self.entry().filter(|entry| entry.is_slow()) }
     }
 
+    pub(super) fn blocks(self) -> bool {
+        self.slow().is_some_and(SlowType::blocks)
+    }
+
     /// Returns the type's entry, or the vacant one that it would get.
     #[cold]
     fn entry(self) -> Option<&'static SlowType> {
@@ -110,7 +114,7 @@ impl SlowType {
         self.blocks() || self.account_nanos.load(Relaxed) > 0
     }
 
-    pub(super) fn blocks(&self) -> bool {
+    fn blocks(&self) -> bool {
         self.blocking_turns.load(Relaxed) > 0
     }
 

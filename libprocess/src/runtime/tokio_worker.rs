@@ -209,7 +209,13 @@ impl Registry {
         let all = Arc::new(TokioWorkers { tokio, pool, workers: (1..threads).map(worker).collect() });
         known.push(Arc::downgrade(&all));
         for worker in all.workers.iter().cloned() {
-            let mut task = WorkerTask { all: Arc::clone(&all), worker, wakers: Vec::new(), runtime: None, streak: Streak::default() };
+            let mut task = WorkerTask {
+                all: Arc::clone(&all),
+                worker,
+                wakers: Vec::new(),
+                runtime: None,
+                streak: Streak::default(),
+            };
             handle.spawn(poll_fn(move |cx| {
                 budget::save();
                 // As on the pool, synchronous handlers have no budget.

@@ -152,10 +152,7 @@ impl Worker {
             self.added.set(0);
             self.wakes_at.set(0);
             let runs = remote.activity.begin(work.identity(), work.actor_type());
-            let more = match work.slow_type() {
-                None => work.run(runtime),
-                Some(slow) => runtime.run_slow(slow, work),
-            };
+            let more = runtime.move_if_slow(pool, work).err().and_then(|work| work.run(runtime));
             remote.activity.end();
             if self.added.get() > 1 && !self.queue.is_empty() {
                 // The worker that was woken for the first entry may have gone back to sleep.

@@ -1,5 +1,6 @@
 //! Handlers that block: tokio's rule, and the move of a slow type.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Barrier, mpsc};
 
 use libprocess::pool::Pool;
@@ -140,21 +141,45 @@ fn stuck_handler_of_a_moved_type_does_not_keep_the_runtime_from_shutting_down() 
     });
 }
 
-#[cfg(target_os = "linux")]
 #[test]
-fn type_that_computes_leaves_the_threads_of_tokio_for_the_workers() {
+fn timers_do_not_wait_behind_actors_that_compute() {
     actor!(Miner);
-    let compute = |_: &mut Miner, _: &mut Context<Miner>| {
-        let began = std::time::Instant::now();
-        while began.elapsed() < Duration::from_millis(20) {}
-        thread_name()
-    };
+    actor!(Alarm);
     in_task(&runtimes()[0], move |node| async move {
-        let pid = node.spawn(Miner);
-        let mut turns_on_workers = 0;
-        while turns_on_workers < 5 {
-            let thread = pid.ask(compute).await.unwrap();
-            turns_on_workers = if thread.starts_with("worker") { turns_on_workers + 1 } else { 0 };
-        }
+        let is_over = Arc::new(AtomicBool::new(false));
+        let compute = |is_over: Arc<AtomicBool>| {
+            move |_: &mut Miner, _: &mut Context<Miner>| {
+                while !is_over.load(Ordering::Relaxed) {
+                    std::hint::spin_loop();
+                }
+            }
+        };
+        // They outnumber the workers, with all that the monitor could add.
+        let miners = (0..std::thread::available_parallelism().unwrap().get() + 64).map(|_| node.spawn(Miner));
+        let results: Vec<_> = miners.map(|miner| miner.ask(compute(Arc::clone(&is_over)))).collect();
+        node.spawn(Alarm).tell(|_, cx| {
+            cx.spawn_timer(Duration::from_millis(1), move |_, _| is_over.store(true, Ordering::Relaxed));
+        });
+        libprocess::collect(results).await.unwrap();
+    });
+}
+
+#[test]
+fn type_that_has_computed_gets_more_threads_when_it_blocks() {
+    actor!(Mixed);
+    in_task(&runtimes()[0], move |node| async move {
+        let pid = node.spawn(Mixed);
+        let compute = |_: &mut Mixed, _: &mut Context<Mixed>| {
+            let began = std::time::Instant::now();
+            while began.elapsed() < Duration::from_millis(50) {}
+            thread_name()
+        };
+        while pid.ask(compute).await.unwrap() != "blocking" {}
+        let barrier = Arc::new(Barrier::new(200));
+        let waits = (0..200).map(|_| {
+            let barrier = Arc::clone(&barrier);
+            node.spawn(Mixed).ask(move |_, _| barrier.wait())
+        });
+        libprocess::collect(waits).await.unwrap();
     });
 }
