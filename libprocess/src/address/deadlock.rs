@@ -19,16 +19,20 @@ use crate::future::awaited::{AwaitedAsk, Holder, Queue, Wait};
 
 /// The delay before each look. A cycle ends after one to two of them.
 const PATIENCE: Duration = Duration::from_millis(50);
+/// The delay after a cycle has been ended, because the next messages often form another. It doubles with each look.
+const PATIENCE_MIN: Duration = Duration::from_millis(1);
 
 #[derive(Default)]
 pub(crate) struct Detector(Mutex<State>);
 
 #[derive(Default)]
 struct State {
-    /// The actors whose handler may be waiting, by identity.
+    /// The actors that a look has found waiting, by identity.
     waiters: HashMap<usize, Arc<Waiter>>,
     /// Those to look at next. A timer is set unless this is empty.
     due: Vec<Arc<Waiter>>,
+    /// How much shorter than [`PATIENCE`] the next delay is.
+    haste: Duration,
 }
 
 impl State {
@@ -41,25 +45,20 @@ impl State {
 }
 
 impl Detector {
-    /// Adds an actor that has become due.
-    pub(super) fn watch(&self, node: &Node, waiter: &Arc<Waiter>) {
-        self.0.lock().waiters.insert(waiter.identity, Arc::clone(waiter));
-        self.schedule(node, waiter);
-    }
-
     /// Removes an actor that is not due, and no longer waits.
     pub(super) fn forget(&self, waiter: &Arc<Waiter>) {
         self.0.lock().remove(waiter);
     }
 
-    fn schedule(&self, node: &Node, waiter: &Arc<Waiter>) {
+    /// Adds an actor that has become due.
+    pub(super) fn watch(&self, node: &Node, waiter: &Arc<Waiter>) {
         let mut state = self.0.lock();
         state.due.push(Arc::clone(waiter));
-        let is_first = state.due.len() == 1;
+        let (is_first, delay) = (state.due.len() == 1, PATIENCE - state.haste);
         drop(state);
         if is_first {
             let weak = node.downgrade();
-            node.clock().after(PATIENCE, move || {
+            node.clock().after(delay, move || {
                 if let Some(node) = weak.upgrade() {
                     node.deadlocks().look(&node);
                 }
@@ -71,11 +70,14 @@ impl Detector {
     fn take_due(&self) -> Vec<Arc<Waiter>> {
         let mut state = self.0.lock();
         let mut due = std::mem::take(&mut state.due);
+        state.haste = PATIENCE.saturating_sub((PATIENCE - state.haste) * 2);
         due.retain(|waiter| {
             let mut waits = waiter.state.lock();
             waits.is_due = false;
             if waits.all.is_empty() {
                 state.remove(waiter);
+            } else {
+                state.waiters.insert(waiter.identity, Arc::clone(waiter));
             }
             !waits.all.is_empty()
         });
@@ -87,13 +89,13 @@ impl Detector {
         let waits_for: Vec<&[usize]> =
             stuck.iter().map(|actor| actor.as_ref().map_or(&[][..], |actor| &actor.edge.takers)).collect();
         for knot in cycle::knots(&waits_for) {
-            resolve(&stuck, &waits_for, &knot);
+            resolve(self, &stuck, &waits_for, &knot);
         }
         // Their other asks may form further cycles.
         for Stuck { waiter, .. } in stuck.iter().flatten() {
             let was_due = std::mem::replace(&mut waiter.state.lock().is_due, true);
             if !was_due {
-                self.schedule(node, waiter);
+                self.watch(node, waiter);
             }
         }
     }
@@ -202,7 +204,7 @@ impl<'a> Graph<'a> {
 }
 
 /// Challenges the waits of actors that wait only for each other or, if they are confirmed, fails one of their asks.
-fn resolve(stuck: &[Option<Stuck>], waits_for: &[&[usize]], knot: &[usize]) {
+fn resolve(detector: &Detector, stuck: &[Option<Stuck>], waits_for: &[&[usize]], knot: &[usize]) {
     let actor = |number: usize| stuck[number].as_ref().expect("only stuck actors are in a knot");
     let edges = || knot.iter().map(|number| &actor(*number).edge);
     if !edges().all(|edge| edge.ask.is_confirmed) {
@@ -230,6 +232,7 @@ fn resolve(stuck: &[Option<Stuck>], waits_for: &[&[usize]], knot: &[usize]) {
     };
     let deadlock = Deadlock { actors: cycle.iter().zip(askers).map(name).collect() };
     warn!(%deadlock, "failing an ask to end a deadlock");
+    detector.0.lock().haste = PATIENCE - PATIENCE_MIN;
     ask.fail(deadlock.into());
 }
 

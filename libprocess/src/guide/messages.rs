@@ -107,13 +107,14 @@
 //! # Deadlocks
 //!
 //! An async handler holds its actor, so two that await asks to each other's actors could never finish. The node
-//! finds such a cycle within 100 milliseconds, through any kind of handle and in start and stop hooks. One of the
+//! finds such a cycle within 100 milliseconds, through any local handle and in start and stop hooks. One of the
 //! asks fails with a [`Deadlock`](crate::Deadlock) that names the actors, its handler never runs, and all actors
-//! go on. To avoid the cycle, let one side `tell`, or wait in a [task](super::tasks).
+//! go on. That also happens if a timeout or a `select!` would have ended the wait later. To avoid the cycle, let one side
+//! `tell`, or wait in a [task](super::tasks).
 //!
 //! The node sees only asks among its own actors that a handler awaits itself. Use a timeout if a cycle can pass
-//! through a task, a channel, a `send` to a full mailbox, another node, or a key that waits for
-//! [room to start](crate::keyed::KeyedBuilder::max_active).
+//! through a task, a channel, a `send` to a full mailbox, or a key that waits for
+//! [room to start](crate::keyed::KeyedBuilder::max_active). Remote and cluster asks always have one.
 //!
 //! # Cancellation
 //!

@@ -243,3 +243,32 @@ async fn deferred_reply_of_a_free_actor_is_no_deadlock() {
     release.set(());
     assert_eq!((forth.await, back.await), (Ok(Ok(())), Ok(Ok(()))));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn queued_opposite_transfers_all_end_on_real_threads() {
+    let node = Node::builder().local_only().start().await.unwrap();
+    let accounts = tables(&node, ["one", "other"]);
+    let transfers = (0..40).map(|number| {
+        let to = accounts[(number + 1) % 2].clone();
+        accounts[number % 2].ask_async(async move |_, _| {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+            to.ask(|table, _| table.0.push(1)).await
+        })
+    });
+    let outcomes = libprocess::collect(transfers).await.unwrap();
+    let booked =
+        libprocess::collect(accounts.iter().map(|it| it.ask(|table, _| table.0.len()))).await.unwrap();
+    assert_eq!(booked.iter().sum::<usize>(), outcomes.iter().filter(|outcome| outcome.is_ok()).count());
+    outcomes.into_iter().filter(Result::is_err).for_each(|outcome| assert_eq!(cycle_of(outcome).len(), 2));
+}
+
+#[tokio::test]
+async fn further_cycles_end_sooner_than_the_first() {
+    let (clock, node) = paused().await;
+    let failures = node
+        .spawn(Table::default())
+        .ask_async(async |_, cx| futures::future::join_all((0..100).map(|_| cx.pid().ask(|_, _| ()))).await);
+    clock.advance(SECOND).await;
+    assert!(!failures.is_pending());
+    assert!(failures.await.unwrap().iter().all(Result::is_err));
+}
