@@ -219,8 +219,8 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
         self
     }
 
-    /// Runs the actors on up to this many threads of their own, so that handlers that block do not delay other actors.
-    /// It has no effect on a node with a custom scheduler or with tokio's time.
+    /// Limits the actors to this many threads of their own, and lets them call `block_on`, as if their type had set
+    /// [`RUN_ON_CALLER_THREAD`](Process::RUN_ON_CALLER_THREAD) to `false`. A custom scheduler keeps its own threads.
     pub fn blocking_threads(mut self, threads: usize) -> Self {
         self.settings.threads = Some(BlockingThreads::new(threads));
         self

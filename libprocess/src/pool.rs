@@ -23,8 +23,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
 //! ```
 //!
-//! Workers that wait should use [async handlers](crate::AsyncHandler). If their handlers block, as with a synchronous
-//! database client, mark the pool as [`blocking`](PoolBuilder::blocking).
+//! Workers that wait should use [async handlers](crate::AsyncHandler), but [may block](crate::runtime#blocking).
 //!
 //! A start that fails, or takes longer than 30 seconds, is repeated after a [backoff](PoolBuilder::backoff). While no
 //! worker runs, messages wait [as they do for a key](crate::keyed#failed-starts).
@@ -109,8 +108,8 @@ impl<P: Process> PoolBuilder<P> {
         self
     }
 
-    /// Gives each worker a thread, so that all of them can block at once without delaying other actors. It has no
-    /// effect on a node with a custom scheduler or with tokio's time.
+    /// Gives each worker a thread from the start, and lets it call `block_on`, as if its type had set
+    /// [`RUN_ON_CALLER_THREAD`](Process::RUN_ON_CALLER_THREAD) to `false`. A custom scheduler keeps its own threads.
     pub fn blocking(mut self) -> Self {
         self.settings.threads = Some(BlockingThreads::new(self.settings.size));
         self

@@ -91,7 +91,7 @@ pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use blocking::BlockingThreads;
 pub(crate) use budget::{poll_budget, with_budget};
-pub(crate) use context::{allow_blocking, report_of};
+pub(crate) use context::{allow_blocking, construct, report_of};
 pub(crate) use monitor::{TICK, WatchedNode, ticks};
 pub(crate) use slice::Slice;
 pub(crate) use task::{Task, Tasks};

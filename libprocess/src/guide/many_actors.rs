@@ -25,8 +25,7 @@
 //! # Pools
 //!
 //! A [`Pool`](crate::pool) spreads messages over interchangeable workers, such as database connections. They share one
-//! queue, so no message waits behind a slow worker while another is idle. If their handlers block, mark the pool as
-//! [`blocking`](crate::pool::PoolBuilder::blocking), so that they do not delay other actors.
+//! queue, so no message waits behind a slow worker while another is idle. Their handlers [may block](crate::runtime#blocking).
 //!
 //! ```
 //! use libprocess::pool::Pool;

@@ -27,7 +27,7 @@
 //!
 //! Sleep past a deadline instead of calling `tokio::time::advance`, which returns before expired timers have fired.
 //! A node that starts paused runs its actors as tokio tasks, in the same order in every run. As in any test with paused
-//! time, tokio skips ahead while tasks wait for a socket.
+//! time, tokio skips ahead while tasks wait for a socket. A handler that blocks stops the time, so it cannot wait for a timer.
 //!
 //! # Testing with virtual time
 //!

@@ -10,7 +10,7 @@ use std::task::Poll;
 use tokio::runtime::Handle;
 use tokio::task::{block_in_place, unconstrained};
 
-use super::budget;
+use super::{budget, tokio_worker};
 
 /// How tokio's panics for such calls begin. They have no type of their own.
 const BLOCKING_PANICS: [&str; 3] = [
@@ -46,10 +46,16 @@ pub(super) fn enter<T>(tokio: &Handle, f: impl FnOnce() -> T) -> T {
     })
 }
 
-/// Calls `f` outside the context that [`enter`] has entered, if any.
+/// Calls `f` outside tokio's context, unless the node runs on a thread that cannot leave it.
 #[inline]
 pub(crate) fn allow_blocking<T>(f: impl FnOnce() -> T) -> T {
-    if HAS_ENTERED.get() { block_in_place(f) } else { f() }
+    if HAS_ENTERED.get() || tokio_worker::is_running() { block_in_place(f) } else { f() }
+}
+
+/// Calls the constructor of an actor under the rule that its handlers follow. An error is the report of a panic.
+pub(crate) fn construct<T>(may_block: bool, create: impl FnOnce() -> T) -> Result<T, String> {
+    let created = crate::panic::catch(|| if may_block { allow_blocking(create) } else { create() });
+    created.map_err(|panic| report_of(panic.text()))
 }
 
 /// Returns the text of a panic, with the fix if tokio has refused a blocking call.
@@ -59,7 +65,7 @@ pub(crate) fn report_of(panic: &str) -> String {
     }
     if !tracing::enabled!(tracing::Level::ERROR) {
         // The message of the panic hook would be the only trace.
-        let _ = std::io::Write::write_all(&mut std::io::stderr(), format!("{ADVICE}\n").as_bytes());
+        let _ = crate::panic::catch(|| eprintln!("{ADVICE}"));
     }
     format!("{panic}\n{ADVICE}")
 }

@@ -10,7 +10,7 @@ use super::{Child, Restart, Shutdown, Supervisor};
 use crate::bounded::{Bound, BoundedPid};
 use crate::pid::lineage::Lineage;
 use crate::pid::{AnyProcess, Hook, Supervision, supervise};
-use crate::{Exit, Failure, Node, Pid, Process, SpawnError, panic};
+use crate::{Exit, Failure, Node, Pid, Process, SpawnError};
 
 type Start<P> = Arc<dyn Fn() -> Result<P, Failure> + Send + Sync>;
 
@@ -241,8 +241,8 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         supervisor: Option<Arc<Lineage>>,
         ended: Hook,
     ) -> Result<Arc<dyn AnyProcess>, NotStarted> {
-        let process = panic::catch(|| (self.start)())
-            .map_err(|panic| NotStarted::Ended(Exit::Panicked(panic.text().into())))?
+        let process = crate::runtime::construct(!P::RUN_ON_CALLER_THREAD, || (self.start)())
+            .map_err(|panic| NotStarted::Ended(Exit::Panicked(panic.into())))?
             .map_err(|failure| NotStarted::Ended(Exit::Failed(failure)))?;
         let number = node.next_number();
         let id = self.named.then(|| self.name());

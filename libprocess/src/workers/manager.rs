@@ -228,6 +228,8 @@ impl<P: Process> Manager<P> {
 
 impl<P: Process> Process for Manager<P> {
     const ID_PREFIX: &'static str = "workers";
+    // It calls the constructor of the workers.
+    const RUN_ON_CALLER_THREAD: bool = P::RUN_ON_CALLER_THREAD;
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         let mut state = self.managed.state.lock();

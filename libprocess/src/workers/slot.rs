@@ -11,7 +11,7 @@ use super::managed::{Phase, Registration};
 use super::manager::Manager;
 use super::stopping::unclean_exit;
 use crate::pid::{AnyProcess, ProcessCell, Stage, Supervision, supervise};
-use crate::runtime::Wakeup;
+use crate::runtime::{Wakeup, construct};
 use crate::supervision::{START_PATIENCE, StartFailed};
 use crate::{Context, Exit, Failure, Pid, Process, panic};
 
@@ -56,9 +56,10 @@ impl<P: Process> Slot<P> {
         if !self.needs_worker() {
             return;
         }
-        let process = match panic::catch(|| self.queue.factory.create()) {
+        let may_block = !P::RUN_ON_CALLER_THREAD || self.queue.managed.settings.threads.is_some();
+        let process = match construct(may_block, || self.queue.factory.create()) {
             Ok(process) => process,
-            Err(panic) => return self.exited(Exit::Panicked(panic.text().into())),
+            Err(panic) => return self.exited(Exit::Panicked(panic.into())),
         };
         let managed = &self.queue.managed;
         managed.state.lock().workers += 1;

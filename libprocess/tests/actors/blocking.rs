@@ -3,7 +3,9 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Barrier, mpsc};
 
+use libprocess::keyed::Keyed;
 use libprocess::pool::Pool;
+use libprocess::supervision::{ChildSpec, Strategy, Supervisor};
 use libprocess::{Address, Exit, FutureError};
 use tokio::runtime::{Builder, Handle, Runtime};
 
@@ -108,6 +110,30 @@ fn blocking_calls_work_wherever_the_rule_is_waived() {
             }
         });
     }
+}
+
+#[test]
+fn constructor_of_an_actor_that_may_block_may_block_too() {
+    struct Client;
+    impl Process for Client {
+        const RUN_ON_CALLER_THREAD: bool = false;
+    }
+
+    let connect = || {
+        BLOCKING_CALLS[1]();
+        Client
+    };
+    for runtime in runtimes() {
+        in_task(&runtime, move |node| async move {
+            let keys = Keyed::builder(SECOND, move |(): &()| connect()).spawn(&node);
+            keys.get(()).ask(|_, _| ()).await.unwrap();
+            Pool::builder(2, connect).spawn(&node).started().await.unwrap();
+        });
+    }
+    in_task(&runtimes()[0], move |node| async move {
+        let supervisor = Supervisor::new(Strategy::OneForOne).child(ChildSpec::new("client", connect));
+        node.spawn(supervisor).started().await.unwrap();
+    });
 }
 
 #[test]
