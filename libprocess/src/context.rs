@@ -29,6 +29,7 @@ use async_handler::QueuedHandler;
 pub use async_handler::{AsyncHandler, AsyncMessageHandler};
 pub use monitor::Monitor;
 use monitor::Monitored;
+pub(crate) use replies::PendingReply;
 #[cfg(feature = "remote")]
 pub(crate) use requests::{NamedRequest, RequestHandler, RequestRefusal};
 pub use task_set::TaskHandle;
@@ -56,7 +57,7 @@ struct Extra<P> {
     exit: Option<Exit>,
     tasks: Option<Arc<TaskSet>>,
     /// Each reply that the actor still owes holds a clone.
-    pending_replies: Option<Arc<()>>,
+    pending_replies: Vec<std::sync::Weak<PendingReply>>,
 }
 
 struct Handlers<P> {
@@ -81,7 +82,7 @@ impl<P: Process> Context<P> {
                 requests: HashMap::new(),
                 queued: VecDeque::new(),
             };
-            Box::new(Extra { handlers, links, monitors, exit, tasks, pending_replies: None })
+            Box::new(Extra { handlers, links, monitors, exit, tasks, pending_replies: Vec::new() })
         })
     }
 

@@ -30,6 +30,15 @@ impl<P: Process> Body<P> {
     }
 }
 
+thread_local! {
+    static IN_HANDLER: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
+}
+
+/// Returns `true` if this thread is running a handler or an async hook.
+pub(crate) fn is_in_handler() -> bool {
+    IN_HANDLER.get()
+}
+
 /// The next step after a batch of messages.
 enum Next {
     Park,
@@ -124,6 +133,7 @@ fn handle<P: Process>(
     slice: &mut Slice,
 ) -> Next {
     let cell = inbox.cell();
+    IN_HANDLER.set(true);
     let handled = panic::catch(|| {
         loop {
             if cell.lifecycle.is_interrupted()
@@ -147,6 +157,7 @@ fn handle<P: Process>(
             }
         }
     });
+    IN_HANDLER.set(false);
     if let Some(body) = place.body() {
         body.cx.assert_of(cell);
     }

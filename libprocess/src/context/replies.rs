@@ -1,9 +1,13 @@
 //! Replies that an actor sends after its handler has returned.
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use super::Context;
+use crate::future::Upstream;
 use crate::{Future, FutureError, Process, Promise};
+
+/// A reply that an actor owes until this is dropped, or its caller has gone.
+pub(crate) struct PendingReply(Option<Upstream>);
 
 impl<P: Process> Context<P> {
     /// Completes `reply` with the outcome of `future`. Until then, a graceful shutdown of the node waits, and
@@ -13,7 +17,7 @@ impl<P: Process> Context<P> {
             return reply.associate(future);
         }
         let in_flight = (!P::REPLIES_WHEN_STOPPING).then(|| self.node().reply_in_flight());
-        let pending = self.pending_reply();
+        let pending = self.pending_reply(Some(reply.downgrade()));
         reply.follow(&future);
         future.on_any(move |outcome| {
             drop(pending);
@@ -26,13 +30,23 @@ impl<P: Process> Context<P> {
         });
     }
 
-    /// Returns a guard. While it exists, a keyed actor is not idle and is not evicted.
-    pub(crate) fn pending_reply(&mut self) -> Arc<()> {
-        Arc::clone(self.extra().pending_replies.get_or_insert_default())
+    /// Returns a guard. While it exists and `reply`, if any, is wanted, a keyed actor is not idle and is not evicted.
+    pub(crate) fn pending_reply(&mut self, reply: Option<Upstream>) -> Arc<PendingReply> {
+        let (guard, pending) = (Arc::new(PendingReply(reply)), &mut self.extra().pending_replies);
+        // The cost is amortized, like that of the growth that this may avoid.
+        if pending.len() == pending.capacity() {
+            pending.retain(is_owed);
+            pending.reserve(pending.len());
+        }
+        pending.push(Arc::downgrade(&guard));
+        guard
     }
 
     pub(crate) fn has_pending_replies(&self) -> bool {
-        let pending = self.extra.as_ref().and_then(|extra| extra.pending_replies.as_ref());
-        pending.is_some_and(|pending| Arc::strong_count(pending) > 1)
+        self.extra.as_ref().is_some_and(|extra| extra.pending_replies.iter().any(is_owed))
     }
+}
+
+fn is_owed(guard: &Weak<PendingReply>) -> bool {
+    guard.upgrade().is_some_and(|guard| guard.0.as_ref().is_none_or(Upstream::is_wanted))
 }

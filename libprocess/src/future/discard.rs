@@ -1,7 +1,7 @@
 //! Discard requests and their hooks. Nothing here is generic over the future's value.
 
-use std::sync::Weak;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 use std::task::Waker;
 
 use super::awaited::Tracking;
@@ -107,6 +107,12 @@ impl Upstream {
         }
     }
 
+    /// Like [`Promise::is_wanted`](super::Promise::is_wanted).
+    pub(crate) fn is_wanted(&self) -> bool {
+        // The promise holds one reference, and this function another.
+        self.0.upgrade().is_some_and(|shared| shared.is_wanted(Arc::strong_count(&shared) > 2))
+    }
+
     /// Calls `f` under the future's lock, if it is pending.
     pub(super) fn inspect<R>(&self, f: impl FnOnce(Pending<'_>) -> R) -> Option<R> {
         let mut f = Some(f);
@@ -121,6 +127,7 @@ pub(super) trait AnyFuture: Send + Sync {
     fn request_discard(&self);
     fn lose_interest(&self);
     fn fail(&self, failure: Failure);
+    fn is_wanted(&self, has_future: bool) -> bool;
     fn inspect(&self, f: &mut dyn FnMut(Pending<'_>));
 }
 

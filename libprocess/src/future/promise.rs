@@ -110,9 +110,7 @@ impl<T> Promise<T> {
     /// requested cancellation. Once this returns `false` it stays `false`, unless another
     /// [future](Promise::future) is created.
     pub fn is_wanted(&self) -> bool {
-        !self.shared.has_ended()
-            && !self.discard_requested()
-            && (Arc::strong_count(&self.shared) > 1 || self.shared.has_callback())
+        self.shared.is_wanted(Arc::strong_count(&self.shared) > 1)
     }
 
     /// Calls `f` once when the consumer requests cancellation, or immediately if it already has. `f` is not

@@ -82,6 +82,10 @@ impl<T: Send> AnyFuture for Shared<T> {
         self.complete(Err(FutureError::Failed(failure)));
     }
 
+    fn is_wanted(&self, has_future: bool) -> bool {
+        Shared::is_wanted(self, has_future)
+    }
+
     fn inspect(&self, f: &mut dyn FnMut(Pending<'_>)) {
         let mut state = self.state.lock();
         if state.is_pending() {
@@ -224,6 +228,10 @@ impl<T> Shared<T> {
         if requested && let Some(hook) = rejected {
             hook.run();
         }
+    }
+
+    pub(super) fn is_wanted(&self, has_future: bool) -> bool {
+        !self.has_ended() && !self.discard_requested() && (has_future || self.has_callback())
     }
 
     pub(super) fn discard_requested(&self) -> bool {

@@ -72,8 +72,8 @@
 //! # Graceful shutdown
 //!
 //! [`Node::shutdown_gracefully`](crate::Node::shutdown_gracefully) rejects new requests, lets the actors handle
-//! their queued messages and send the replies that they owe, and runs their shutdown hooks, all within a timeout. It returns
-//! `false` if that expired or if anything was lost: a stop hook failed, was skipped or was cut off, or a queued message or
+//! their queued messages and send the replies that they owe, and runs their shutdown hooks. It returns
+//! `false` if its timeout expired or if anything was lost: a stop hook failed, was skipped or was cut off, or a queued message or
 //! a reply was dropped. [`Pid::shutdown`](crate::Pid::shutdown) stops one actor or supervision tree, and a supervisor's
 //! [exit reason](crate::Pid::exit) reports the same losses. [`Node::shutdown`](crate::Node::shutdown) and
 //! [`Pid::terminate`](crate::Pid::terminate) drop queued messages instead.

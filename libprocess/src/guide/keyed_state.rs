@@ -80,4 +80,4 @@
 //! | Setting | Without it |
 //! |---|---|
 //! | [`max_active`](crate::keyed::KeyedBuilder::max_active) | memory grows with the keys used within the idle timeout |
-//! | [`blocking_threads`](crate::keyed::KeyedBuilder::blocking_threads) | a synchronous database client delays other actors |
+//! | [`shutdown`](crate::keyed::KeyedBuilder::shutdown) | a save is cut off, and reported as lost, after five seconds in which no other has got ahead |

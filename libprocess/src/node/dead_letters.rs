@@ -87,18 +87,21 @@ impl Node {
     #[cold]
     pub(crate) fn dead_letter(&self, to: &Upid, wire: Option<(&Upid, &str)>, reason: DeadLetterReason) {
         let (from, name) = wire.unzip();
-        self.report_dead_letter(DeadLetter { to, from, name, reason, key: None });
+        self.report_dead_letter(DeadLetter { to, from, name, reason, key: None }, None);
     }
 
     /// Reports a closure that was dropped.
     #[cold]
     pub(crate) fn keyed_dead_letter(&self, to: &Upid, key: Option<&str>, reason: DeadLetterReason) {
-        self.report_dead_letter(DeadLetter { to, from: None, name: None, reason, key });
+        self.report_dead_letter(DeadLetter { to, from: None, name: None, reason, key }, None);
     }
 
-    fn report_dead_letter(&self, letter: DeadLetter<'_>) {
+    fn report_dead_letter(&self, letter: DeadLetter<'_>, recipient: Option<&Shared>) {
         thread_local! {
             static IN_HOOK: Cell<bool> = const { Cell::new(false) };
+        }
+        if letter.reason == DeadLetterReason::Terminated {
+            self.note_late_message(recipient);
         }
         #[cfg(feature = "metrics")]
         if let Some(counter) = &self.inner.dead_letters.counter {
@@ -119,6 +122,8 @@ impl Node {
 impl Shared {
     #[cold]
     pub(crate) fn dead_letter(&self, reason: DeadLetterReason) {
-        self.node.keyed_dead_letter(self.upid(), self.key().as_deref(), reason);
+        let key = self.key();
+        let letter = DeadLetter { to: self.upid(), from: None, name: None, reason, key: key.as_deref() };
+        self.node.report_dead_letter(letter, Some(self));
     }
 }

@@ -13,8 +13,8 @@ use tracing::warn;
 
 use super::{Node, sort};
 use crate::future::take_abandoned_reply;
-use crate::pid::{AnyProcess, Stage};
-use crate::{Failure, Promise};
+use crate::pid::{AnyProcess, Shared, Stage};
+use crate::{Failure, Promise, runner};
 
 /// Limits the passes over all mailboxes, because actors may keep each other busy forever.
 const DRAIN_PASSES_MAX: usize = 16;
@@ -36,10 +36,17 @@ pub(super) struct Drain {
     replies: watch::Sender<bool>,
     /// Whether a reply, a queued message or the stop of an actor has been abandoned since then.
     has_abandoned_work: AtomicBool,
-    stop_deadline: Mutex<Option<Time>>,
+    stops: Mutex<Option<Stops>>,
     handovers: Mutex<Vec<Handover>>,
     /// Whether there are handovers, and no graceful shutdown has passed them yet.
     is_handover_pending: AtomicBool,
+}
+
+/// The step of a shutdown in which the actors stop.
+struct Stops {
+    deadline: Time,
+    /// The addresses of the actors that were running when it began.
+    actors: HashSet<usize>,
 }
 
 type Work<T> = Pin<Box<dyn Future<Output = T> + Send>>;
@@ -65,6 +72,7 @@ impl Node {
     /// * A [keyed actor](crate::keyed) or a worker of a [pool](crate::pool) failed, or a child exceeded its shutdown
     ///   timeout.
     /// * A queued message was dropped, or an actor stopped without sending a reply that a caller was waiting for.
+    /// * A handler or hook sent a message to an actor that the shutdown had already stopped.
     ///
     /// The shutdown has four steps:
     ///
@@ -208,7 +216,9 @@ impl Node {
     /// get the whole timeout too. Returns whether all have stopped.
     async fn stop_in_order(&self, timeout: Duration, margin: Duration) -> bool {
         let began = self.now();
-        *self.inner.drain.stop_deadline.lock() = Some(began + timeout.min(DEADLINE_MAX));
+        let actors =
+            self.inner.processes.all().iter().map(|it| std::ptr::from_ref(it.shared()).addr()).collect();
+        *self.inner.drain.stops.lock() = Some(Stops { deadline: began + timeout.min(DEADLINE_MAX), actors });
         let keyed = self.managers().unsupervised_keyed_with_actors();
         let store_roots = if keyed.is_empty() { HashSet::new() } else { &self.hold_stores() - &keyed };
         let (stores, first): (Vec<_>, Vec<_>) =
@@ -248,7 +258,16 @@ impl Node {
 
     /// Returns when a graceful shutdown terminates the actors that it has asked to stop.
     pub(crate) fn stop_deadline(&self) -> Option<Time> {
-        *self.inner.drain.stop_deadline.lock()
+        self.inner.drain.stops.lock().as_ref().map(|stops| stops.deadline)
+    }
+
+    /// Counts a message as lost if an actor has sent it, and the shutdown has stopped its recipient.
+    pub(super) fn note_late_message(&self, recipient: Option<&Shared>) {
+        let was_running =
+            |stops: &Stops| recipient.is_none_or(|it| stops.actors.contains(&std::ptr::from_ref(it).addr()));
+        if runner::is_in_handler() && self.inner.drain.stops.lock().as_ref().is_some_and(was_running) {
+            self.note_abandoned_work();
+        }
     }
 
     /// `idle_since` is set while only deferred replies are outstanding.

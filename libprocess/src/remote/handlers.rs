@@ -43,7 +43,7 @@ impl<P: Process> Context<P> {
         let respond: RequestHandler<P> = Arc::new(move |process, cx, incoming| {
             let incoming: Box<dyn Any> = incoming;
             let mut incoming = incoming.downcast::<IncomingRequest>().expect("there is one kind of request");
-            incoming.pending = Some(cx.pending_reply());
+            incoming.pending = Some(cx.pending_reply(Some(incoming.reply.downgrade())));
             incoming.respond(|request: Q| handler(process, cx, request));
         });
         self.set_request_handler(Q::NAME, respond);

@@ -36,7 +36,7 @@ pub(super) fn request<P: Process>(
     let (reply, answer) = Promise::reply();
     let handle = move |body: &mut Body<P>| {
         let answer = handler(&mut body.process, &mut body.cx, request);
-        let pending = matches!(answer, Reply::Later(_)).then(|| body.cx.pending_reply());
+        let pending = matches!(answer, Reply::Later(_)).then(|| body.cx.pending_reply(None));
         reply.set((answer, pending));
     };
     if !pid::request(cell, handle) {

@@ -356,7 +356,7 @@ async fn sender_beside_an_actor_from_which_keys_load_stops_with_the_keys() {
         let key = Hooked { load, save: vec![pause(SECOND)], ..Hooked::default() };
         keyed.set(key.spawn(&node)).unwrap();
         sleep(55 * MOMENT).await;
-        assert!(node.shutdown_gracefully(MINUTE).await);
+        assert_eq!(node.shutdown_gracefully(MINUTE).await, expected == 0);
         assert_eq!((rejected.take().len(), key.saves.take().len()), (expected, 1));
     }
 }

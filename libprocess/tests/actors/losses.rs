@@ -128,3 +128,64 @@ async fn terminating_a_child_at_once_is_a_loss_only_if_it_has_a_stop_hook() {
     assert!(is_clean(ChildSpec::new("table", Table::default)).await);
     assert!(!is_clean(ChildSpec::new("saver", || Saver(Nothing))).await);
 }
+
+#[tokio::test(start_paused = true)]
+async fn message_from_a_handler_to_an_actor_that_the_shutdown_has_stopped_is_lost() {
+    for (is_keyed, has_stopped_before) in [(false, false), (true, false), (false, true)] {
+        let node = Node::builder().local_only().start().await.unwrap();
+        let (store, keys) =
+            (node.spawn(Table::default()), Keyed::builder(MINUTE, |(): &()| Table::default()).spawn(&node));
+        if has_stopped_before {
+            store.terminate();
+        }
+        node.spawn(Table::default()).tell_async(async move |_, _| {
+            sleep(40 * SECOND).await;
+            if is_keyed { _ = keys.get(()).tell(|_, _| ()) } else { store.tell(|_, _| ()) }
+        });
+        assert_eq!(node.shutdown_gracefully(MINUTE).await, has_stopped_before);
+    }
+}
+
+/// Never answers its long polls, and takes a second to save.
+struct Feed(Vec<Promise<()>>, Events);
+
+impl Feed {
+    fn park(&mut self, _: &mut Context<Self>) -> libprocess::Future<()> {
+        let (promise, future) = Promise::pair();
+        self.0.push(promise);
+        future
+    }
+
+    fn keys(node: &Node, events: &Events) -> Keyed<(), Self> {
+        let events = events.clone();
+        Keyed::builder(MINUTE, move |(): &()| Self(Vec::new(), events.clone())).spawn(node)
+    }
+}
+
+impl Process for Feed {
+    async fn on_stop(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
+        sleep(SECOND).await;
+        self.1.push("saved");
+        Ok(())
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn key_becomes_idle_when_the_caller_of_its_long_poll_has_gone() {
+    let (node, events) = (Node::builder().local_only().start().await.unwrap(), Events::default());
+    let keys = Feed::keys(&node, &events);
+    let poll = keys.get(()).ask_future_timeout(10 * MINUTE, Feed::park);
+    assert!(poll.await.is_err());
+    assert!(events.take().is_empty());
+    sleep(2 * MINUTE).await;
+    assert_eq!(events.take(), ["saved"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn long_poll_leaves_its_key_the_time_to_save() {
+    let (node, events) = (Node::builder().local_only().start().await.unwrap(), Events::default());
+    let keys = Feed::keys(&node, &events);
+    let _poll = keys.get(()).ask_future(Feed::park);
+    assert!(!node.shutdown_gracefully(2 * SECOND).await, "the reply is lost");
+    assert_eq!(events.take(), ["saved"]);
+}

@@ -14,6 +14,7 @@ use super::error::AskError;
 use super::raw::{Admission, RawRequest, Router};
 use super::wire::{self, EncodedRequest, IfGone};
 use super::{Caller, Outcome};
+use crate::context::PendingReply;
 use crate::context::{NamedRequest, RequestRefusal};
 use crate::future::Upstream;
 use crate::pid::AnyProcess;
@@ -46,11 +47,11 @@ pub(crate) struct IncomingRequest {
     pub(super) payload: Bytes,
     if_gone: IfGone,
     pub(super) deadline: Time,
-    pub(super) reply: Promise<Outcome>,
+    pub(in crate::remote) reply: Promise<Outcome>,
     /// Held until the handler has finished.
     pub(super) admission: Option<Box<dyn Admission>>,
     /// Likewise, so that the actor is not idle.
-    pub(in crate::remote) pending: Option<Arc<()>>,
+    pub(in crate::remote) pending: Option<Arc<PendingReply>>,
 }
 
 impl IncomingRequest {
