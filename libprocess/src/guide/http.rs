@@ -42,7 +42,8 @@
 //! that a client can consume. The built-in page `/help` lists all routes, `/__processes__` all actors, and
 //! `/metrics/snapshot` all metrics.
 //!
-//! A handler that has started finishes although its client disconnects. For a long poll, give the route
+//! A handler that holds an actor finishes although its client disconnects. Any other future of a response, such as that
+//! of a mounted service, gets at least 30 seconds to do so. To free a long poll at once, give the route
 //! [`cancel_on_disconnect`](crate::http::Route::cancel_on_disconnect).
 //!
 //! # Who can connect

@@ -137,11 +137,10 @@ impl Route {
         self
     }
 
-    /// Drops the handler's future at its current `await` if the client disconnects. Use it for a long poll, or
-    /// another handler that changes nothing and may wait for long.
+    /// Drops the future of the response as soon as the client disconnects. Use it for a long poll.
     ///
-    /// By default a handler that has started finishes, and its connection counts against the
-    /// [limits](super::Limits::connections_max) until then.
+    /// By default the future gets [30 to 60 seconds](super::Limits::half_closed_wait_max) more, during which its connection
+    /// counts against the limits. A handler that holds an actor finishes in any case.
     #[doc(alias = "long_poll")]
     pub fn cancel_on_disconnect(mut self) -> Self {
         self.cancels_on_disconnect = true;

@@ -29,7 +29,7 @@ impl Node {
     /// is authenticated, its [`Principal`](crate::http::Principal). For axum's `ConnectInfo`, use
     /// [`Node::mount_with_connect_info`].
     ///
-    /// The service's future finishes although the client disconnects, unless the route
+    /// If the client disconnects, the service's future still gets some time, unless the route
     /// [says otherwise](Route::cancel_on_disconnect). Its error becomes a 500 response. Trailers are not supported.
     /// The [guide](crate::guide::http#tower-and-axum) has an example.
     ///

@@ -89,7 +89,7 @@ async fn proxy_in_front_of_a_router_passes_on_no_messages() {
 }
 
 #[tokio::test]
-async fn handler_finishes_although_its_client_disconnects() {
+async fn handler_gets_a_limited_time_after_its_client_has_disconnected() {
     let requests = ["Content-Length: 0\r\n\r\n", "Content-Length: 9\r\n\r\npart"];
     for (rest, is_reset) in requests.into_iter().flat_map(|rest| [(rest, false), (rest, true)]) {
         let (node, mut requests) = manual(Route::new("/").stream_body()).await;
@@ -105,10 +105,10 @@ async fn handler_finishes_although_its_client_disconnects() {
         requests.recv().await.unwrap().send("done").unwrap();
         later.await.unwrap();
         tokio::time::pause();
-        let dropped = tokio::time::timeout(3600 * SECOND, respond.closed()).await;
-        tokio::time::resume();
+        let dropped = tokio::time::timeout(20 * SECOND, respond.closed()).await;
         assert!(dropped.is_err(), "{rest}, reset: {is_reset}");
-        respond.send("done").unwrap();
+        respond.closed().await;
+        tokio::time::resume();
     }
 }
 

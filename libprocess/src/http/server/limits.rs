@@ -72,8 +72,8 @@ pub struct Limits {
     pub stalled_responses_bytes_max: usize,
     /// The time after which a response counts as stalled if its client accepts no data.
     pub stalled_after: Duration,
-    /// The time allowed for a response after the peer has half-closed the connection. It does not limit a route's
-    /// handler that has started, unless the route [allows that](crate::http::Route::cancel_on_disconnect).
+    /// The time allowed for a response after the peer has half-closed the connection. A route's handler that has
+    /// started gets as long again, unless the route [cancels it](crate::http::Route::cancel_on_disconnect).
     pub half_closed_wait_max: Duration,
     /// The grace period for responses in flight when the server shuts down.
     pub shutdown_wait_max: Duration,

@@ -271,7 +271,7 @@ impl Receiver {
             self.left(streamed.as_deref(), allows_half_close).await;
             // The connection waits for the handler, so that the connection limits also bound the handlers.
             if progress.is_some_and(|progress| progress.must_finish()) {
-                std::future::pending().await
+                sleep(self.server.limits.half_closed_wait_max).await;
             }
         };
         Ok((Self::wait_for(reply, abandoned).await?, streamed))
