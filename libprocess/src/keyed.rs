@@ -33,8 +33,9 @@
 //! # Idle actors
 //!
 //! An actor is idle if no message is queued for its key, no handler of such a message is running, and it owes no
-//! deferred reply to a local ask, a remote request or an HTTP request. So give a long poll a timer that ends it. The
-//! actor's own timers and tasks do not keep it running. An idle actor is
+//! deferred reply to a local ask, a remote request or an HTTP request. A reply whose caller has gone is owed only while
+//! the actor has an unfinished future or timer of its own, which may be working on it. The
+//! actor's timers and tasks do not keep it running otherwise. An idle actor is
 //! [shut down](crate::Pid::shutdown) gracefully. A key without an actor or a handle uses no memory.
 //!
 //! # Many stops at once

@@ -34,9 +34,17 @@ thread_local! {
     static IN_HANDLER: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
 }
 
-/// Returns `true` if this thread is running a handler or an async hook.
+/// Returns `true` if this thread is running a handler or a hook.
 pub(crate) fn is_in_handler() -> bool {
     IN_HANDLER.get()
+}
+
+#[inline(always)]
+fn as_handler<T>(handler: impl FnOnce() -> T) -> Result<T, Panic> {
+    IN_HANDLER.set(true);
+    let handled = panic::catch(handler);
+    IN_HANDLER.set(false);
+    handled
 }
 
 /// The next step after a batch of messages.
@@ -133,8 +141,7 @@ fn handle<P: Process>(
     slice: &mut Slice,
 ) -> Next {
     let cell = inbox.cell();
-    IN_HANDLER.set(true);
-    let handled = panic::catch(|| {
+    let handled = as_handler(|| {
         loop {
             if cell.lifecycle.is_interrupted()
                 && let Some(next) = advance(cell, &mut place, waker, slice)
@@ -157,7 +164,6 @@ fn handle<P: Process>(
             }
         }
     });
-    IN_HANDLER.set(false);
     if let Some(body) = place.body() {
         body.cx.assert_of(cell);
     }
@@ -278,7 +284,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
         // Record the failure first, because `finalize` may notify code that looks it up.
         note_failure::<P>(cell, cx.exit());
         if finalizes && !cell.node.is_abandoned() {
-            let finalized = panic::catch(|| process.finalize(cx));
+            let finalized = as_handler(|| process.finalize(cx));
             cx.assert_of(cell);
             match (finalized, cx.exit()) {
                 (Ok(()), _) => {}

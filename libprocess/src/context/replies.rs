@@ -6,17 +6,18 @@ use super::Context;
 use crate::future::Upstream;
 use crate::{Future, FutureError, Process, Promise};
 
-/// A reply that an actor owes until this is dropped, or its caller has gone.
+/// A reply that an actor owes until this is dropped, or until its caller has gone and no task may be working on it.
 pub(crate) struct PendingReply(Option<Upstream>);
 
 impl<P: Process> Context<P> {
     /// Completes `reply` with the outcome of `future`. Until then, a graceful shutdown of the node waits, and
     /// the actor does not count as idle.
     pub(crate) fn reply_later<R: Send + 'static>(&mut self, reply: Promise<R>, future: Future<R>) {
-        if !future.is_pending() || !reply.is_wanted() {
+        if !future.is_pending() {
             return reply.associate(future);
         }
-        let in_flight = (!P::REPLIES_WHEN_STOPPING).then(|| self.node().reply_in_flight());
+        let in_flight =
+            (!P::REPLIES_WHEN_STOPPING && reply.is_wanted()).then(|| self.node().reply_in_flight());
         let pending = self.pending_reply(Some(reply.downgrade()));
         reply.follow(&future);
         future.on_any(move |outcome| {
@@ -30,12 +31,12 @@ impl<P: Process> Context<P> {
         });
     }
 
-    /// Returns a guard. While it exists and `reply`, if any, is wanted, a keyed actor is not idle and is not evicted.
+    /// Returns a guard. While the reply is owed, a keyed actor is not idle and is not evicted.
     pub(crate) fn pending_reply(&mut self, reply: Option<Upstream>) -> Arc<PendingReply> {
         let (guard, pending) = (Arc::new(PendingReply(reply)), &mut self.extra().pending_replies);
         // The cost is amortized, like that of the growth that this may avoid.
         if pending.len() == pending.capacity() {
-            pending.retain(is_owed);
+            pending.retain(|guard| guard.strong_count() > 0);
             pending.reserve(pending.len());
         }
         pending.push(Arc::downgrade(&guard));
@@ -43,10 +44,9 @@ impl<P: Process> Context<P> {
     }
 
     pub(crate) fn has_pending_replies(&self) -> bool {
-        self.extra.as_ref().is_some_and(|extra| extra.pending_replies.iter().any(is_owed))
+        let Some(extra) = &self.extra else { return false };
+        let is_working = extra.tasks.as_ref().is_some_and(|tasks| tasks.has_one_offs());
+        let mut pending = extra.pending_replies.iter().filter_map(Weak::upgrade);
+        pending.any(|reply| is_working || reply.0.as_ref().is_none_or(Upstream::is_wanted))
     }
-}
-
-fn is_owed(guard: &Weak<PendingReply>) -> bool {
-    guard.upgrade().is_some_and(|guard| guard.0.as_ref().is_none_or(Upstream::is_wanted))
 }

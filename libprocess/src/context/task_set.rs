@@ -73,6 +73,8 @@ impl fmt::Debug for TaskHandle {
 pub(super) struct TaskSet {
     owner: Weak<dyn AnyProcess>,
     state: Mutex<State>,
+    /// Held by each task that has an end, unlike a stream or an interval.
+    one_offs: Arc<()>,
 }
 
 #[derive(Default)]
@@ -85,7 +87,15 @@ struct State {
 
 impl TaskSet {
     pub(super) fn new(owner: Weak<dyn AnyProcess>) -> Arc<Self> {
-        Arc::new(Self { owner, state: Mutex::default() })
+        Arc::new(Self { owner, state: Mutex::default(), one_offs: Arc::default() })
+    }
+
+    pub(super) fn one_off(&self) -> Arc<()> {
+        Arc::clone(&self.one_offs)
+    }
+
+    pub(super) fn has_one_offs(&self) -> bool {
+        Arc::strong_count(&self.one_offs) > 1
     }
 
     /// Runs the future that `make` creates from the task's own handle.

@@ -47,9 +47,10 @@ impl<P: Process> Context<P> {
         F: Future + Send + 'static,
         F::Output: Send + 'static,
     {
+        let unfinished = self.task_set().one_off();
         self.spawn_task(|owner| {
             Box::pin(async move {
-                let output = future.await;
+                let (_unfinished, output) = (unfinished, future.await);
                 owner.notify(move |process, cx| f(process, cx, output));
             })
         })
@@ -64,9 +65,10 @@ impl<P: Process> Context<P> {
     ) -> TaskHandle {
         let (promise, result) = Promise::pair();
         self.node().spawn_blocking(Box::new(move || promise.set_with(|| panic::catch(work))));
-        let result = result.cancel_on_drop();
+        let (result, unfinished) = (result.cancel_on_drop(), self.task_set().one_off());
         self.spawn_task(|owner| {
             Box::pin(async move {
+                let _unfinished = unfinished;
                 match result.await {
                     Ok(Ok(output)) => owner.notify(move |process, cx| f(process, cx, output)),
                     Ok(Err(panic)) => panic.resume(),

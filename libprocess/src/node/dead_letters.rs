@@ -101,7 +101,7 @@ impl Node {
             static IN_HOOK: Cell<bool> = const { Cell::new(false) };
         }
         if letter.reason == DeadLetterReason::Terminated {
-            self.note_late_message(recipient);
+            self.note_late_message(letter.to, recipient);
         }
         #[cfg(feature = "metrics")]
         if let Some(counter) = &self.inner.dead_letters.counter {

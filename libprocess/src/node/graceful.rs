@@ -14,7 +14,7 @@ use tracing::warn;
 use super::{Node, sort};
 use crate::future::take_abandoned_reply;
 use crate::pid::{AnyProcess, Shared, Stage};
-use crate::{Failure, Promise, runner};
+use crate::{Failure, Promise, Upid, runner};
 
 /// Limits the passes over all mailboxes, because actors may keep each other busy forever.
 const DRAIN_PASSES_MAX: usize = 16;
@@ -72,7 +72,8 @@ impl Node {
     /// * A [keyed actor](crate::keyed) or a worker of a [pool](crate::pool) failed, or a child exceeded its shutdown
     ///   timeout.
     /// * A queued message was dropped, or an actor stopped without sending a reply that a caller was waiting for.
-    /// * A handler or hook sent a message to an actor that the shutdown had already stopped.
+    /// * A handler or hook sent a message to an actor that the shutdown had already stopped. Messages from tasks
+    ///   and other threads are only [dead letters](crate::DeadLetter).
     ///
     /// The shutdown has four steps:
     ///
@@ -262,11 +263,14 @@ impl Node {
     }
 
     /// Counts a message as lost if an actor has sent it, and the shutdown has stopped its recipient.
-    pub(super) fn note_late_message(&self, recipient: Option<&Shared>) {
+    pub(super) fn note_late_message(&self, to: &Upid, recipient: Option<&Shared>) {
         let was_running =
             |stops: &Stops| recipient.is_none_or(|it| stops.actors.contains(&std::ptr::from_ref(it).addr()));
-        if runner::is_in_handler() && self.inner.drain.stops.lock().as_ref().is_some_and(was_running) {
-            self.note_abandoned_work();
+        if runner::is_in_handler()
+            && self.inner.drain.stops.lock().as_ref().is_some_and(was_running)
+            && !self.inner.drain.has_abandoned_work.swap(true, Ordering::AcqRel)
+        {
+            warn!(%to, "an actor has sent a message to one that the shutdown had already stopped");
         }
     }
 

@@ -189,3 +189,40 @@ async fn long_poll_leaves_its_key_the_time_to_save() {
     assert!(!node.shutdown_gracefully(2 * SECOND).await, "the reply is lost");
     assert_eq!(events.take(), ["saved"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn key_is_not_idle_while_it_works_on_a_reply_whose_caller_has_gone() {
+    let (node, events) = (Node::builder().local_only().start().await.unwrap(), Events::default());
+    let keys = Feed::keys(&node, &events);
+    let write = |_: &mut Feed, cx: &mut Context<Feed>| {
+        let (promise, written) = Promise::pair();
+        cx.spawn(sleep(10 * MINUTE), |feed, _, ()| {
+            feed.1.push("written");
+            promise.set(());
+        });
+        written
+    };
+    assert!(keys.get(()).ask_future_timeout(SECOND, write).await.is_err());
+    sleep(20 * MINUTE).await;
+    drop(keys.get(()).ask_future(write));
+    sleep(20 * MINUTE).await;
+    assert_eq!(events.take(), ["written", "saved", "written", "saved"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn late_message_from_finalize_is_lost() {
+    struct Cart(Pid<Table>);
+    impl Process for Cart {
+        async fn on_stop(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
+            Ok(self.0.wait().await?)
+        }
+
+        fn finalize(&mut self, _: &mut Context<Self>) {
+            self.0.tell(|_, _| ());
+        }
+    }
+
+    let node = Node::builder().local_only().start().await.unwrap();
+    node.spawn(Cart(node.spawn(Table::default())));
+    assert!(!node.shutdown_gracefully(MINUTE).await);
+}
