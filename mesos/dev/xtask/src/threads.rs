@@ -17,7 +17,14 @@ const PANICKING: [(&str, &str); 6] = [
 ];
 
 /// Tools for tests, and the helper processes of one download, whose failure is that of the download.
-const EXEMPT: [&str; 3] = ["mesos/dev", "mesos/containers/fetcher", "mesos/containers/provisioner/src/pull"];
+/// `runtime/context.rs` leaves tokio's context on threads of its own, which starts none, or on a tokio worker, whose
+/// pool has threads and so lets the work wait.
+const EXEMPT: [&str; 4] = [
+    "mesos/dev",
+    "mesos/containers/fetcher",
+    "mesos/containers/provisioner/src/pull",
+    "libprocess/src/runtime/context.rs",
+];
 
 fn sources(directory: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(directory).unwrap() {
