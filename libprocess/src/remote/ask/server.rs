@@ -78,16 +78,17 @@ impl IncomingRequest {
         };
         let reply = handler(request);
         let reply = if is_interruptible { reply } else { reply.uninterrupted() };
-        self.reply_with(reply.then(encode));
+        self.reply_with(reply, encode);
     }
 
-    fn reply_with(self, outcome: Future<Outcome>) {
+    /// Unlike [`Future::then`], this also sends a result that follows a cancellation, whose caller may still be there.
+    fn reply_with<R: Send + 'static>(self, outcome: Future<R>, encode: fn(R) -> Outcome) {
         let Self { reply, admission, pending, .. } = self;
         reply.follow(&outcome);
         outcome.on_any(move |outcome| {
             match outcome {
                 Err(FutureError::Abandoned) => drop(reply), // A graceful shutdown counts this.
-                outcome => reply.complete(outcome),
+                outcome => reply.complete(outcome.map(encode)),
             }
             drop((pending, admission));
         });
