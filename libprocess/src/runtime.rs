@@ -165,7 +165,7 @@ pub(crate) enum Threads {
 pub(crate) enum Handlers {
     /// That of tokio, unless an actor's type says otherwise.
     Async,
-    /// All may block, and none runs on a tokio thread.
+    /// All may block, and all stay on the workers.
     Dedicated,
 }
 
@@ -320,6 +320,9 @@ impl Runtime {
 
     #[cold]
     fn move_slow(&self, pool: &Pool, actor_type: ActorType, work: Work) -> Result<(), Work> {
+        if self.handlers == Handlers::Dedicated {
+            return Err(work);
+        }
         let threads = self.threads_of(actor_type);
         threads.set_limit(if actor_type.blocks() { MOVED_THREADS_MAX } else { pool.idle.workers() });
         threads.schedule(work)

@@ -129,14 +129,14 @@ impl NodeBuilder {
         self
     }
 
-    /// Keeps all actors and tasks of the node off tokio's threads and lets them call `block_on`, as if every type had
-    /// set [`Process::RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD) to `false`.
+    /// Keeps all actors and tasks of the node on the [workers](crate::runtime), even slow ones, and lets them call
+    /// `block_on`. It suits a program whose actors mostly talk to each other.
     pub fn dedicated_workers(mut self) -> Self {
         self.handlers = Handlers::Dedicated;
         self
     }
 
-    /// Leaves that choice to each actor's type, which is the default.
+    /// Lets the node choose the threads, which is the default.
     #[doc(alias = "inline")]
     pub fn run_on_caller_thread(mut self) -> Self {
         self.handlers = Handlers::Async;
