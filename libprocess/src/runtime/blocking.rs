@@ -84,7 +84,8 @@ impl BlockingThreads {
             {
                 return WARNING.call_once(|| warn!(%error, "failed to start a thread for blocking actors"));
             }
-            (state.threads, state.idle) = (state.threads + 1, state.idle + 1);
+            state.threads += 1;
+            state.idle += 1;
         }
     }
 
@@ -104,7 +105,8 @@ impl BlockingThreads {
                 None => has_timed_out = self.has_work.wait_for(&mut state, IDLE_TIMEOUT).timed_out(),
             }
         }
-        (state.threads, state.idle) = (state.threads - 1, state.idle - 1);
+        state.threads -= 1;
+        state.idle -= 1;
         // This thread may have been woken for a turn that it leaves.
         self.has_work.notify_one();
     }

@@ -49,8 +49,9 @@ impl<T, W> Handoff<T, W> {
     /// Takes the work to run. Without any, the worker becomes available.
     pub(super) fn begin_run(&self) -> Option<T> {
         let mut state = self.0.lock();
-        (state.available, state.is_running, state.progressed) =
-            (state.work.is_none(), state.work.is_some(), true);
+        state.available = state.work.is_none();
+        state.is_running = state.work.is_some();
+        state.progressed = true;
         state.work.take()
     }
 
@@ -62,7 +63,8 @@ impl<T, W> Handoff<T, W> {
     /// Ends a run, and moves its deferred wakers to the empty vector `wakers`.
     pub(super) fn end_run(&self, wakers: &mut Vec<W>) {
         let mut state = self.0.lock();
-        (state.available, state.is_running) = (state.work.is_none(), false);
+        state.available = state.work.is_none();
+        state.is_running = false;
         std::mem::swap(&mut state.wakers, wakers);
     }
 
