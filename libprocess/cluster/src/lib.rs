@@ -64,6 +64,7 @@ mod routes;
 mod shard;
 mod shared;
 mod signal;
+pub mod state;
 pub mod store;
 mod token;
 mod view;

@@ -51,7 +51,13 @@ pub trait Lease: Send + Sync + 'static {
     /// Creates an entry of this lease. Does nothing if the name exists.
     fn create<'a>(&'a self, name: &'a str, value: &'a str) -> StoreFuture<'a, ()>;
 
-    /// Removes an entry of this lease. Does nothing unless it exists with this revision.
+    /// Creates an entry without a value that outlives all leases, and is listed with the lease 0. Does nothing if the
+    /// name exists. By default the entry ends with this lease.
+    fn create_permanent<'a>(&'a self, name: &'a str) -> StoreFuture<'a, ()> {
+        self.create(name, "")
+    }
+
+    /// Removes an entry of this lease, or a permanent one. Does nothing unless it exists with this revision.
     fn remove<'a>(&'a self, name: &'a str, revision: u64) -> StoreFuture<'a, ()>;
 
     /// Returns the entries of all leases. Each is current at some time during the call.
