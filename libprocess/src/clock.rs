@@ -401,7 +401,8 @@ impl Clock {
         self.shared.counts_work()
     }
 
-    pub(crate) fn is_test_clock(&self) -> bool {
+    /// Returns whether the clock was created [paused](Clock::paused), as those of a simulation are.
+    pub fn is_test_clock(&self) -> bool {
         matches!(self.shared.source, Source::Test)
     }
 

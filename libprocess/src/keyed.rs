@@ -78,7 +78,7 @@ use crate::bounded::{Bound, Capacity};
 use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, ChildSpec, Shutdown};
 use crate::workers::{AnyManaged, Factory, Lifetime, Managed, Settings, WorkQueue};
-use crate::{Address, Exit, Future, Node, Process};
+use crate::{Address, Context, Exit, Future, Node, Process};
 
 /// Half of the remote requests that a node takes, so that one key cannot use them all.
 const QUEUED_MAX: usize = 1 << 15;
@@ -100,6 +100,7 @@ pub struct Keyed<K, P>(Arc<Inner<K, P>>);
 struct Inner<K, P> {
     managed: Arc<Managed<P>>,
     create: Create<K, P>,
+    on_started: Option<fn(&mut Context<P>)>,
     on_unclean_exit: Option<OnUncleanExit<K>>,
     /// A queue exists while it has a message, an actor or a handle.
     queues: Mutex<HashMap<K, Weak<WorkQueue<P>>>>,
@@ -113,6 +114,7 @@ pub struct KeyedPid<P>(Arc<WorkQueue<P>>);
 #[must_use = "a builder does nothing until you call `spawn` or `supervised`"]
 pub struct KeyedBuilder<K, P> {
     create: Create<K, P>,
+    on_started: Option<fn(&mut Context<P>)>,
     on_unclean_exit: Option<OnUncleanExit<K>>,
     settings: Settings,
 }
@@ -128,7 +130,7 @@ impl<K: Key, P: Process> Keyed<K, P> {
     ) -> KeyedBuilder<K, P> {
         let mut settings = Settings::new(1, Lifetime::UntilIdleFor(idle_timeout));
         settings.bound = Some(Bound::wait(QUEUED_MAX));
-        KeyedBuilder { create: Box::new(create), on_unclean_exit: None, settings }
+        KeyedBuilder { create: Box::new(create), on_started: None, on_unclean_exit: None, settings }
     }
 
     /// Returns the handle of a key. Its actor starts with the first message.
@@ -227,6 +229,13 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
         self
     }
 
+    /// Sets a hook that runs on each actor after [`on_start`](Process::on_start) and before its first message, for
+    /// example to install handlers.
+    pub fn on_started(mut self, hook: fn(&mut Context<P>)) -> Self {
+        self.on_started = Some(hook);
+        self
+    }
+
     /// Sets a hook for each actor that has started and then exits without completing [`on_stop`](Process::on_stop), so
     /// that its unsaved state is lost. It runs before the successor starts, and must return quickly.
     pub fn on_unclean_exit(mut self, hook: impl Fn(&K, &Exit) + Send + Sync + 'static) -> Self {
@@ -269,6 +278,7 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
         Keyed(Arc::new(Inner {
             managed,
             create: self.create,
+            on_started: self.on_started,
             on_unclean_exit: self.on_unclean_exit,
             queues: Mutex::default(),
         }))
@@ -292,6 +302,12 @@ impl<K: Key, P: Process> Factory<P> for KeyFactory<K, P> {
 
     fn create(&self) -> P {
         (self.keyed.create)(&self.key)
+    }
+
+    fn started(&self, cx: &mut Context<P>) {
+        if let Some(hook) = self.keyed.on_started {
+            hook(cx);
+        }
     }
 
     fn exited_uncleanly(&self, exit: &Exit) {

@@ -17,10 +17,10 @@ mod stopping;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::Exit;
 use crate::bounded::Bound;
 use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, Shutdown};
+use crate::{Context, Exit};
 
 pub(crate) use managed::Managed;
 pub(crate) use queue::WorkQueue;
@@ -92,6 +92,8 @@ pub(crate) trait Factory<P>: Send + Sync {
         None
     }
     fn create(&self) -> P;
+    /// Called on a worker before it takes its first message.
+    fn started(&self, _cx: &mut Context<P>) {}
     /// Called when a worker that had started has exited without completing `on_stop`.
     fn exited_uncleanly(&self, _exit: &Exit) {}
 }

@@ -140,6 +140,7 @@ impl<P: Process> WorkQueue<P> {
     fn take_job(self: Arc<Self>, slot: usize, body: &mut Body<P>) {
         let (step, is_first) = self.next_step(slot);
         if is_first {
+            self.factory.started(&mut body.cx);
             self.worker_started(slot, &body.cx);
         }
         match step {

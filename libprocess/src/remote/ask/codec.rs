@@ -1,6 +1,8 @@
 //! Request types and their encodings.
 
 #[cfg(feature = "serde")]
+mod declare;
+#[cfg(feature = "serde")]
 mod exact;
 
 /// A request that can be sent to an actor on another node, with the type of its reply.
