@@ -6,5 +6,6 @@ mod contract;
 #[cfg(unix)]
 mod engines;
 mod faults;
+mod fixture;
 #[cfg(unix)]
 mod processes;
