@@ -16,7 +16,7 @@ use libprocess_stout::Time;
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::Notify;
 
-use crate::{Future, Promise};
+use crate::{Future, Promise, os};
 use timers::{Callback, TimerKey, Timers};
 use tokio_driver::TokioTime;
 pub(crate) use tokio_driver::is_time_paused;
@@ -59,6 +59,8 @@ pub struct Clock {
 
 struct Shared {
     began: Instant,
+    /// The machine's uptime just after `began`.
+    began_uptime: Duration,
     began_at: Time,
     source: Source,
     state: Mutex<State>,
@@ -170,6 +172,7 @@ impl Clock {
         let state = State { reading, timers, driven: false, wakes_at: None, closed: false };
         let shared = Arc::new(Shared {
             began,
+            began_uptime: os::uptime(),
             began_at,
             source,
             state: Mutex::new(state),
@@ -186,6 +189,18 @@ impl Clock {
             Source::System => self.shared.began_at + self.shared.began.elapsed(),
             Source::Tokio(tokio) => self.shared.began_at + tokio.elapsed(),
             Source::Test => self.shared.now(self.shared.state.lock().reading),
+        }
+    }
+
+    /// Like [`Clock::now`], but also counts the time for which the machine was suspended. Use it for deadlines that
+    /// another machine enforces, such as that of a lease. Timers do not follow it, and a test clock is never suspended.
+    pub fn now_counting_suspends(&self) -> Time {
+        let passed = || os::uptime().saturating_sub(self.shared.began_uptime);
+        match &self.shared.source {
+            Source::System => self.shared.began_at + passed(),
+            // Tokio's time may be paused, so only the suspends are added.
+            Source::Tokio(_) => self.now() + passed().saturating_sub(self.shared.began.elapsed()),
+            Source::Test => self.now(),
         }
     }
 

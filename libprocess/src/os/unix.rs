@@ -78,3 +78,13 @@ impl ThreadProbe {
 pub(crate) fn thread_time() -> std::time::Duration {
     rustix::time::clock_gettime(rustix::time::ClockId::ThreadCPUTime).try_into().unwrap_or_default()
 }
+
+/// Returns the time since a fixed moment, including the time for which the machine was suspended.
+pub(crate) fn uptime() -> std::time::Duration {
+    #[cfg(any(target_os = "linux", target_os = "android"))]
+    let clock = rustix::time::ClockId::Boottime;
+    // On macOS this clock counts a suspend, unlike that of `Instant`.
+    #[cfg(not(any(target_os = "linux", target_os = "android")))]
+    let clock = rustix::time::ClockId::Monotonic;
+    rustix::time::clock_gettime(clock).try_into().unwrap_or_default()
+}

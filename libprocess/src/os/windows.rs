@@ -81,3 +81,10 @@ impl ThreadProbe {
 pub(crate) fn thread_time() -> std::time::Duration {
     std::time::Duration::ZERO
 }
+
+/// The performance counter behind `Instant` counts a suspend.
+pub(crate) fn uptime() -> std::time::Duration {
+    static ORIGIN: std::sync::LazyLock<std::time::Instant> =
+        std::sync::LazyLock::new(std::time::Instant::now);
+    ORIGIN.elapsed()
+}
