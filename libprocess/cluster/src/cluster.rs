@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::FutureExt;
+use libprocess::keyed::KeyedBuilder;
 use libprocess::{Node, Process};
 
 use crate::builder::Settings;
@@ -76,6 +77,22 @@ impl Cluster {
         kind: &str,
         idle_timeout: Duration,
         create: impl Fn(Activation) -> P + Send + Sync + 'static,
+    ) -> Result<Keys, Error> {
+        self.keyed_with(kind, idle_timeout, create, |builder| builder)
+    }
+
+    /// Like [`Cluster::keyed`], with the settings of a local [`Keyed`](libprocess::keyed::Keyed). Its limits apply to
+    /// the actors of this kind on this node.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`Cluster::keyed`].
+    pub fn keyed_with<P: Process>(
+        &self,
+        kind: &str,
+        idle_timeout: Duration,
+        create: impl Fn(Activation) -> P + Send + Sync + 'static,
+        _configure: impl FnOnce(KeyedBuilder<String, P>) -> KeyedBuilder<String, P>,
     ) -> Result<Keys, Error> {
         self.register(
             kind,

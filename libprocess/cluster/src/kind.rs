@@ -18,7 +18,7 @@ use crate::{ClusterPid, FencingToken, Keys};
 pub struct Activation {
     key: String,
     token: FencingToken,
-    shared: Arc<Shared>,
+    pub(crate) shared: Arc<Shared>,
     shard: Weak<Shard>,
 }
 

@@ -1,8 +1,30 @@
 //! Which shard a key belongs to, and which node should own a shard. Nodes of all versions must agree on both.
 
+use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 
 pub(crate) type ShardId = u16;
+
+/// What a member claims: the keys of a shard, for one kind or for all that the member has.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Slot {
+    pub(crate) shard: ShardId,
+    /// `None` for all kinds that the member has published.
+    pub(crate) kind: Option<String>,
+}
+
+impl Slot {
+    pub(crate) fn whole(shard: ShardId) -> Self {
+        Self { shard, kind: None }
+    }
+}
+
+impl fmt::Display for Slot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "shard {}", self.shard)?;
+        self.kind.as_ref().map_or(Ok(()), |kind| write!(f, " of the kind '{kind}'"))
+    }
+}
 
 /// FNV-1a, followed by the finalizer of SplitMix64, because similar keys must differ in all bits.
 fn hash(parts: &[&[u8]]) -> u64 {

@@ -14,8 +14,8 @@ use tracing::warn;
 use crate::envelope::Urgency;
 use crate::kind::{Activations, Host};
 use crate::member::Term;
-use crate::placement::ShardId;
-use crate::shared::{Awaited, Shared};
+use crate::placement::Slot;
+use crate::shared::{Awaited, Phase, Shared};
 use crate::view::Holding;
 
 /// How long a handover waits for any request to finish before it admits the held ones. It doubles each time.
@@ -26,7 +26,7 @@ const STOP_TIMEOUTS_MAX: u32 = 4;
 
 /// A shard under one entry of the lease store.
 pub(crate) struct Shard {
-    id: ShardId,
+    pub(crate) slot: Slot,
     pub(crate) revision: u64,
     pub(crate) term: Arc<Term>,
     activations: Arc<AtomicU64>,
@@ -57,10 +57,10 @@ enum Stage {
 
 /// The actors of a kind have not stopped cleanly.
 #[derive(Debug, thiserror::Error)]
-#[error("kind '{kind}' in shard {shard}: {cause}")]
+#[error("kind '{kind}' in {slot}: {cause}")]
 pub(crate) struct StopError {
     kind: String,
-    shard: ShardId,
+    slot: Slot,
     cause: FutureError,
 }
 
@@ -109,7 +109,7 @@ impl State {
 }
 
 impl Shard {
-    pub(crate) fn new(id: ShardId, revision: u64, term: &Arc<Term>) -> Arc<Self> {
+    pub(crate) fn new(slot: Slot, revision: u64, term: &Arc<Term>) -> Arc<Self> {
         let state = State {
             stage: Stage::Serving,
             hosts: BTreeMap::new(),
@@ -118,7 +118,14 @@ impl Shard {
             held: Vec::new(),
         };
         let (term, activations) = (Arc::clone(term), Arc::default());
-        Arc::new(Self { id, revision, term, activations, state: Mutex::new(state), progress: Notify::new() })
+        Arc::new(Self {
+            slot,
+            revision,
+            term,
+            activations,
+            state: Mutex::new(state),
+            progress: Notify::new(),
+        })
     }
 
     pub(crate) fn holding(&self) -> Holding {
@@ -212,28 +219,54 @@ impl Shard {
         }
     }
 
-    /// Stops admitting requests. [`Shard::finish_requests`] must follow.
-    pub(crate) fn begin_handover(&self) {
+    /// Lets the requests in flight finish, and stops the actors. Does nothing unless the shard is serving.
+    pub(crate) fn hand_over(self: &Arc<Self>, shared: &Arc<Shared>) {
         let mut state = self.state.lock();
+        if state.stage != Stage::Serving {
+            return;
+        }
+        let awaited = Awaited::begin(shared);
         state.stage = Stage::Draining;
         state.close_if_drained();
+        drop(state);
+        shared.departure.update(|departure| departure.draining_shards += 1);
+        let (shard, shared) = (Arc::clone(self), Arc::clone(shared));
+        shared.node.clone().run(async move {
+            shard.finish_requests(&shared).await;
+            shared.departure.update(|departure| departure.draining_shards -= 1);
+            if let Err(cause) = shard.stop_actors().await {
+                warn!(%cause, "handing over a shard whose actors have not stopped cleanly");
+                if shared.phase.read(|phase| *phase == Phase::Leaving) {
+                    shared.unclean_stop.lock().get_or_insert(cause.to_string());
+                }
+            }
+            drop(awaited);
+            shared.refresh.notify_one();
+        });
+    }
+
+    /// Admits nothing more, and stops the actors, because the entry is gone. It may be called at any stage.
+    pub(crate) fn lose(self: &Arc<Self>, shared: &Arc<Shared>) {
+        self.hand_over(shared);
+        self.close(Stage::Stopping);
+        self.progress.notify_one();
     }
 
     /// Lets the requests in flight finish. [`Shard::stop_actors`] must follow.
-    pub(crate) async fn finish_requests(self: &Arc<Self>, shared: &Shared) {
+    async fn finish_requests(self: &Arc<Self>, shared: &Shared) {
         let timeout = shared.settings.stop_timeout.saturating_mul(STOP_TIMEOUTS_MAX);
         if shared.node.clock().timeout(timeout, self.drain(shared)).await != Some(true) {
-            warn!(shard = self.id, "stopping the actors of a shard although requests are in flight");
+            warn!(slot = %self.slot, "stopping the actors of a shard although requests are in flight");
         }
     }
 
     /// Waits for all kinds, and returns the first failure.
-    pub(crate) async fn stop_actors(&self) -> Result<(), StopError> {
+    async fn stop_actors(&self) -> Result<(), StopError> {
         let stops: Vec<_> =
             self.close(Stage::Stopping).into_iter().map(|(kind, host)| (kind, host.shutdown())).collect();
         let mut outcome = Ok(());
         for (kind, stop) in stops {
-            let stopped = stop.await.map_err(|cause| StopError { kind, shard: self.id, cause });
+            let stopped = stop.await.map_err(|cause| StopError { kind, slot: self.slot.clone(), cause });
             outcome = outcome.and(stopped);
         }
         self.close(Stage::Released);

@@ -15,7 +15,7 @@ use crate::envelope::{self, REFRESH, ROUTED};
 use crate::kind::Kind;
 use crate::member::Departure;
 use crate::outbox::Outbox;
-use crate::placement::{ShardId, shard_of};
+use crate::placement::{Slot, shard_of};
 use crate::routes::Routes;
 use crate::shard::Shard;
 use crate::signal::Signal;
@@ -33,7 +33,7 @@ pub(crate) struct Shared {
     pub(crate) phase: Signal<Phase>,
     pub(crate) routes: Signal<Routes>,
     /// The shards that this node serves or is giving up.
-    pub(crate) shards: RwLock<BTreeMap<ShardId, Arc<Shard>>>,
+    pub(crate) shards: RwLock<BTreeMap<Slot, Arc<Shard>>>,
     /// The number of [`Awaited`] values.
     pub(crate) awaited: AtomicUsize,
     pub(crate) outbox: Outbox,
@@ -123,7 +123,7 @@ impl Shared {
         if let Err(error) = self.check_size(envelope.payload.len()) {
             return request.reject(error);
         }
-        let shard = self.shards.read().get(&shard_of(key, self.settings.shards)).cloned();
+        let shard = self.shard_for(kind, key);
         // The lease also tells this cluster from another one that has taken over the address.
         let Some(shard) = shard.filter(|shard| shard.term.lease_id() == envelope.lease) else {
             return request.reject(AskError::NoSuchProcess);
@@ -132,6 +132,32 @@ impl Shared {
         match shard.host(self, kind, key) {
             Ok(host) => shard.accept(self, host, key.to_owned(), envelope.urgency, request),
             Err(error) => request.reject(error),
+        }
+    }
+
+    /// Returns the shard that has a key and is not released, if any.
+    fn shard_for(&self, kind: &str, key: &str) -> Option<Arc<Shard>> {
+        let id = shard_of(key, self.settings.shards);
+        let shards = self.shards.read();
+        let slots = shards.range(Slot::whole(id)..).take_while(|(slot, _)| slot.shard == id);
+        let covering = slots.filter(|(slot, _)| slot.kind.as_deref().is_none_or(|own| own == kind));
+        covering.map(|(_, shard)| shard).find(|shard| shard.holding() != Holding::Released).cloned()
+    }
+
+    /// Returns the shard that admits requests for a key now.
+    pub(crate) fn serving(&self, kind: &str, key: &str) -> Option<Arc<Shard>> {
+        self.shard_for(kind, key).filter(|shard| shard.holding() == Holding::Serving && shard.term.is_valid())
+    }
+
+    /// Starts the singletons that this node may serve, unless they run.
+    pub(crate) fn tend_singletons(self: &Arc<Self>) {
+        let kinds = self.kinds.read().clone();
+        for (name, _) in kinds.iter().filter(|(_, kind)| kind.is_singleton()) {
+            if let Some(shard) = self.serving(name, name)
+                && let Ok(host) = shard.host(self, name, name)
+            {
+                host.start(name);
+            }
         }
     }
 

@@ -29,7 +29,7 @@ pub(crate) struct Departure {
     /// Whether the node has removed its own entry, and has begun to hand over all shards.
     pub(super) has_resigned: bool,
     /// The number of handovers that wait for requests in flight.
-    pub(super) draining_shards: usize,
+    pub(crate) draining_shards: usize,
     pub(super) is_handed_over: bool,
 }
 

@@ -7,14 +7,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::{Either, select};
 use futures::{StreamExt, stream};
-use tracing::{debug, info, warn};
+use tracing::{debug, info};
 
 use super::farewell::{self, ask_to_refresh};
 use super::{Term, departure};
 use crate::Error;
-use crate::placement::{ShardId, shard_of};
+use crate::placement::{ShardId, Slot};
 use crate::shard::Shard;
-use crate::shared::{Awaited, Phase, Shared};
+use crate::shared::{Phase, Shared};
 use crate::store::StoreError;
 use crate::view::{Holding, Role, Step, View, entry_value, leaving_entry_name, shard_entry_name};
 
@@ -128,7 +128,7 @@ impl<'a> Reconciler<'a> {
         if changes.is_empty() {
             let shards = 0..self.shared.settings.shards;
             changes.extend(shards.filter_map(|shard| self.take_step(&view, shard)));
-            self.start_singletons();
+            self.shared.tend_singletons();
             if is_leaving && view.node(self.term.lease_id()).is_none() {
                 self.shared.departure.update(|departure| departure.has_resigned = true);
             }
@@ -191,19 +191,23 @@ impl<'a> Reconciler<'a> {
 
     /// Takes the next step for a shard, or returns it if it is a write.
     fn take_step(&self, view: &View, id: ShardId) -> Option<Change> {
-        let shard = self.shared.shards.read().get(&id).cloned();
+        let shard = self.shared.shards.read().get(&Slot::whole(id)).cloned();
         let held = shard.as_ref().map(|shard| (shard.revision, shard.holding()));
         match view.step(id, self.term.lease_id(), held)? {
             Step::Claim => return Some(Change::Create(shard_entry_name(id))),
             Step::Remove(revision) => return Some(Change::Remove(shard_entry_name(id), revision)),
             Step::Serve(revision) => {
-                _ = self.shared.shards.write().insert(id, Shard::new(id, revision, self.term))
+                let shard = Shard::new(Slot::whole(id), revision, self.term);
+                self.shared.shards.write().insert(Slot::whole(id), shard);
             }
-            Step::HandOver => self.hand_over(shard?),
+            Step::HandOver => shard?.hand_over(self.shared),
             Step::Forget => {
-                self.shared.shards.write().remove(&id);
-                self.shared.terminate_shard(&*shard?);
-                return self.take_step(view, id);
+                let shard = shard?;
+                shard.lose(self.shared);
+                if shard.holding() == Holding::Released {
+                    self.shared.shards.write().remove(&shard.slot);
+                    return self.take_step(view, id);
+                }
             }
         }
         None
@@ -216,39 +220,7 @@ impl<'a> Reconciler<'a> {
             shards
                 .into_iter()
                 .filter(|shard| shard.holding() == Holding::Serving)
-                .for_each(|shard| self.hand_over(shard));
-        }
-    }
-
-    fn hand_over(&self, shard: Arc<Shard>) {
-        let awaited = Awaited::begin(self.shared);
-        shard.begin_handover();
-        self.shared.departure.update(|departure| departure.draining_shards += 1);
-        let shared = Arc::clone(self.shared);
-        self.shared.node.run(async move {
-            shard.finish_requests(&shared).await;
-            shared.departure.update(|departure| departure.draining_shards -= 1);
-            if let Err(cause) = shard.stop_actors().await {
-                warn!(%cause, "handing over a shard whose actors have not stopped cleanly");
-                if shared.phase.read(|phase| *phase == Phase::Leaving) {
-                    shared.unclean_stop.lock().get_or_insert(cause.to_string());
-                }
-            }
-            drop(awaited);
-            shared.refresh.notify_one();
-        });
-    }
-
-    fn start_singletons(&self) {
-        let kinds = self.shared.kinds.read().clone();
-        for (name, _) in kinds.iter().filter(|(_, kind)| kind.is_singleton()) {
-            let shard = self.shared.shards.read().get(&shard_of(name, self.shared.settings.shards)).cloned();
-            if let Some(shard) =
-                shard.filter(|shard| shard.holding() == Holding::Serving && self.term.is_valid())
-                && let Ok(host) = shard.host(self.shared, name, name)
-            {
-                host.start(name);
-            }
+                .for_each(|shard| shard.hand_over(self.shared));
         }
     }
 
