@@ -38,6 +38,8 @@ impl Cluster {
             settings,
             store,
             kinds: Default::default(),
+            state_store_id: Default::default(),
+            least_epoch: Default::default(),
             phase: Default::default(),
             routes: Default::default(),
             shards: Default::default(),

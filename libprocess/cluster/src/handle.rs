@@ -207,8 +207,8 @@ impl ClusterPid {
         let (shard, began) = (shard_of(&self.key, settings.shards), node.now());
         let (mut left, mut delay) = (timeout, RETRY_DELAY_MIN);
         loop {
-            let (owner, version, is_closed) =
-                routes.read(|routes| (routes.owner(shard), routes.version, routes.is_closed));
+            let (owner, version, is_closed) = routes
+                .read(|routes| (routes.owner(&self.keys.0.kind, shard), routes.version, routes.is_closed));
             let refusal = match owner {
                 None if is_closed => return Err(has_left()),
                 None => None,

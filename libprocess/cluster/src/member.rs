@@ -3,6 +3,7 @@
 //! It runs on tokio's threads, so that lease renewals never wait behind handlers. It must not block.
 
 mod departure;
+mod epoch;
 mod farewell;
 mod reconciler;
 mod term;

@@ -16,8 +16,9 @@ use crate::view::{Holder, View};
 #[derive(Default)]
 pub(crate) struct Routes {
     view: View,
-    /// The nodes of the view, by lease.
-    nodes: BTreeMap<u64, Arc<Route>>,
+    owners: BTreeMap<ShardId, Arc<Route>>,
+    /// The `is_lost` of the routes, by lease.
+    losses: BTreeMap<u64, Arc<Signal<bool>>>,
     /// Counts the changes of the view.
     pub(crate) version: u64,
     /// When a failed request last had the store listed.
@@ -25,12 +26,15 @@ pub(crate) struct Routes {
     pub(crate) is_closed: bool,
 }
 
-/// A node under one lease.
+/// The owner of a slot under one entry.
 pub(crate) struct Route {
     pub(crate) lease: u64,
+    /// The revision of the entry.
+    #[allow(dead_code)]
+    pub(crate) revision: u64,
     pub(crate) router: RemotePid,
     /// Set some time after the lease has ended, when no reply is to be expected.
-    pub(crate) is_lost: Signal<bool>,
+    pub(crate) is_lost: Arc<Signal<bool>>,
 }
 
 pub(crate) fn router_of(node: &Node, holder: &Holder) -> RemotePid {
@@ -46,22 +50,34 @@ impl Routes {
         self.view.members().collect()
     }
 
-    pub(crate) fn owner(&self, shard: ShardId) -> Option<Arc<Route>> {
-        self.nodes.get(&self.view.owners.get(&shard)?.lease).cloned()
+    /// Returns the route to the keys of a kind in a shard.
+    pub(crate) fn owner(&self, _kind: &str, shard: ShardId) -> Option<Arc<Route>> {
+        self.owners.get(&shard).cloned()
     }
 
-    /// Replaces the view, and returns the routes whose lease has ended.
-    pub(crate) fn set_view(&mut self, node: &Node, view: &View) -> Vec<Arc<Route>> {
+    /// Returns whether the cluster has members, and none of them has the kind.
+    #[allow(dead_code, clippy::unused_self)]
+    pub(crate) fn lacks_kind(&self, _kind: &str) -> bool {
+        false
+    }
+
+    /// Replaces the view, and returns the `is_lost` of each lease that has ended.
+    pub(crate) fn set_view(&mut self, node: &Node, view: &View) -> Vec<Arc<Signal<bool>>> {
         if self.is_closed || self.view == *view {
             return Vec::new();
         }
         let leases = view.leases();
         let ended =
-            self.nodes.extract_if(.., |lease, _| !leases.contains(lease)).map(|(_, route)| route).collect();
-        for holder in view.owners.values() {
-            let route =
-                || Route { lease: holder.lease, router: router_of(node, holder), is_lost: Signal::default() };
-            self.nodes.entry(holder.lease).or_insert_with(|| Arc::new(route()));
+            self.losses.extract_if(.., |lease, _| !leases.contains(lease)).map(|(_, lost)| lost).collect();
+        self.owners.clear();
+        for (shard, holder) in &view.owners {
+            let route = Route {
+                lease: holder.lease,
+                revision: holder.revision,
+                router: router_of(node, holder),
+                is_lost: Arc::clone(self.losses.entry(holder.lease).or_default()),
+            };
+            self.owners.insert(*shard, Arc::new(route));
         }
         self.view = view.clone();
         self.version += 1;

@@ -30,6 +30,11 @@ pub(crate) struct Shared {
     pub(crate) settings: Settings,
     pub(crate) store: Arc<dyn LeaseStore>,
     pub(crate) kinds: RwLock<BTreeMap<String, Arc<dyn Kind>>>,
+    /// The ID of the database of the durable actors, on which all members that have one must agree.
+    #[allow(dead_code)]
+    pub(crate) state_store_id: std::sync::OnceLock<String>,
+    /// The epoch that this node needs before it issues more tokens.
+    pub(crate) least_epoch: std::sync::atomic::AtomicU32,
     pub(crate) phase: Signal<Phase>,
     pub(crate) routes: Signal<Routes>,
     /// The shards that this node serves or is giving up.

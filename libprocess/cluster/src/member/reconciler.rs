@@ -110,9 +110,9 @@ impl<'a> Reconciler<'a> {
         let Shared { node, routes, refresh_requests, settings, .. } = &**self.shared;
         let waiting = std::mem::take(&mut *refresh_requests.lock());
         let view = View::of(&self.term.call(self.term.lease.list()).await?, settings.shards);
-        for route in routes.update(|routes| routes.set_view(node, &view)) {
+        for is_lost in routes.update(|routes| routes.set_view(node, &view)) {
             let grace_period = node.clock().sleep(self.term.interval());
-            grace_period.on_any(move |_| route.is_lost.update(|is_lost| *is_lost = true));
+            grace_period.on_any(move |_| is_lost.update(|is_lost| *is_lost = true));
         }
         waiting.into_iter().for_each(|request| request.reply(Bytes::new()));
         Ok(view)

@@ -2,7 +2,7 @@
 
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
 use std::time::Duration;
 
 use futures::future::select;
@@ -26,6 +26,7 @@ pub(crate) struct Term {
     /// In nanoseconds. It counts from when the last successful renewal was sent, and leaves a quarter of the TTL for
     /// clocks that run at different rates, and for the actors to stop.
     valid_until: AtomicI64,
+    epoch: AtomicU32,
 }
 
 async fn limited<T>(
@@ -43,13 +44,20 @@ impl Term {
         let sent_at = clock.now();
         let lease = limited(&clock, requested / 2, shared.store.grant(&shared.node, requested)).await?;
         let (id, ttl) = (lease.id(), lease.ttl().min(requested));
-        let term = Self { lease, id, ttl, clock, valid_until: AtomicI64::default() };
+        let epoch = AtomicU32::new(shared.settings.generation);
+        let term = Self { lease, id, ttl, clock, valid_until: AtomicI64::default(), epoch };
         term.extend(sent_at);
         Ok(Arc::new(term))
     }
 
     pub(crate) fn lease_id(&self) -> u64 {
         self.id
+    }
+
+    /// Returns the `generation` of new tokens. It never falls.
+    #[allow(dead_code)]
+    pub(crate) fn epoch(&self) -> u32 {
+        self.epoch.load(Ordering::Relaxed)
     }
 
     /// Returns whether the store certainly still has the lease.
