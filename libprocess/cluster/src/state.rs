@@ -3,12 +3,15 @@
 //! A store has one row for each key. The row holds the token of the actor that has claimed it last, the serial
 //! number of that actor's last save, an opaque record, and the time of the key's next reminder.
 
+mod simulated;
+
 use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use libprocess::Node;
 use serde::{Deserialize, Serialize};
+pub use simulated::SimulatedStore;
 
 use crate::FencingToken;
 
