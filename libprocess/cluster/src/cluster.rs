@@ -13,6 +13,7 @@ use crate::builder::Settings;
 use crate::envelope::NAME_BYTES_MAX;
 use crate::kind::{Kind, TypedKind};
 use crate::member::{self, Guard};
+use crate::metrics::Metrics;
 use crate::placement::shard_of;
 use crate::routes::Routes;
 use crate::shared::{Phase, ROUTER_ID, Shared};
@@ -45,6 +46,7 @@ impl Cluster {
             shards: Default::default(),
             awaited: Default::default(),
             outbox: Default::default(),
+            metrics: Default::default(),
             unclean_exits: Default::default(),
             terminated_shards: Default::default(),
             departure: Default::default(),
@@ -59,6 +61,7 @@ impl Cluster {
             }
         };
         node.install_router(ROUTER_ID, router).map_err(Error::Spawn)?;
+        Metrics::register(&shared);
         node.spawn(Guard(Arc::clone(&shared)));
         let leaving = Arc::downgrade(&shared);
         node.add_handover(move |drained| member::hand_over_for_shutdown(leaving.clone(), drained).map(Ok));

@@ -148,6 +148,17 @@ impl ClusterPid {
         self.shared().outbox.push(to, Message { mode: Mode::Tell, ..message })
     }
 
+    /// Asks with an encoded request, and also returns the route that has answered. The ask does not wait for
+    /// queued tells, and a leave does not wait for it.
+    #[allow(dead_code)]
+    pub(crate) async fn ask_internal(
+        &self,
+        name: &'static str,
+        payload: Vec<u8>,
+    ) -> Result<(Bytes, Arc<Route>), AskError> {
+        self.deliver_within(self.timeout, &self.message(name, Ok(payload))?).await
+    }
+
     /// Returns the urgency of an ask by the calling code.
     pub(crate) fn urgency(&self) -> Urgency {
         let is_awaited = self.keys.0.sender.upgrade().is_some_and(|shard| shard.is_awaited());
@@ -193,16 +204,20 @@ impl ClusterPid {
                     .ok();
                 timeout = timeout.saturating_sub(clock.now() - began);
             }
-            self.deliver_within(timeout, &message).await
+            Ok(self.deliver_within(timeout, &message).await?.0)
         })
     }
 
     /// Sends a request until an owner takes it.
     pub(crate) async fn deliver(&self, message: &Message) -> Result<Bytes, AskError> {
-        self.deliver_within(self.timeout, message).await
+        Ok(self.deliver_within(self.timeout, message).await?.0)
     }
 
-    async fn deliver_within(&self, timeout: Duration, message: &Message) -> Result<Bytes, AskError> {
+    async fn deliver_within(
+        &self,
+        timeout: Duration,
+        message: &Message,
+    ) -> Result<(Bytes, Arc<Route>), AskError> {
         let Shared { node, routes, settings, refresh, .. } = &**self.shared();
         let (shard, began) = (shard_of(&self.key, settings.shards), node.now());
         let (mut left, mut delay) = (timeout, RETRY_DELAY_MIN);
@@ -217,7 +232,7 @@ impl ClusterPid {
                         error @ (AskError::NoSuchProcess | AskError::ShuttingDown | AskError::NotSent(_)),
                     ) => Some((owner, error)),
                     Err(error @ AskError::Overloaded) if message.mode != Mode::Ask => Some((owner, error)),
-                    outcome => return outcome,
+                    outcome => return outcome.map(|reply| (reply, owner)),
                 },
             };
             if routes.update_quietly(|routes| routes.may_refresh(node.now(), settings.lease_ttl / 20)) {

@@ -58,6 +58,7 @@ mod handle;
 mod kind;
 mod member;
 mod membership;
+mod metrics;
 mod outbox;
 mod placement;
 mod routes;

@@ -163,6 +163,11 @@ impl Outbox {
         self.0.update_quietly(|state| state.is_closed = true);
     }
 
+    /// Returns the number of tells that are queued or in flight.
+    pub(crate) fn len(&self) -> usize {
+        self.0.read(|state| state.messages)
+    }
+
     pub(crate) fn failures(&self) -> u64 {
         self.0.read(|state| state.failures)
     }

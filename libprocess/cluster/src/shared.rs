@@ -14,6 +14,7 @@ use crate::builder::Settings;
 use crate::envelope::{self, REFRESH, ROUTED};
 use crate::kind::Kind;
 use crate::member::Departure;
+use crate::metrics::Metrics;
 use crate::outbox::Outbox;
 use crate::placement::{Slot, shard_of};
 use crate::routes::Routes;
@@ -42,6 +43,7 @@ pub(crate) struct Shared {
     /// The number of [`Awaited`] values.
     pub(crate) awaited: AtomicUsize,
     pub(crate) outbox: Outbox,
+    pub(crate) metrics: Metrics,
     /// The number of shards so far whose actors were terminated without their stop hooks.
     pub(crate) terminated_shards: AtomicU64,
     /// The number of actors so far that have exited without completing their stop hooks.
@@ -203,6 +205,8 @@ impl Shared {
         if self.phase.read(Phase::has_ended) {
             return;
         }
+        // Another cluster can start on the node as soon as the router is gone.
+        self.metrics.unregister();
         self.node.remove_router(ROUTER_ID);
         self.outbox.close();
         self.terminate_shards();
