@@ -9,6 +9,7 @@ mod etcd;
 mod memory;
 mod simulated;
 mod table;
+mod url;
 #[cfg(feature = "zookeeper")]
 mod zookeeper;
 
@@ -16,12 +17,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 #[cfg(feature = "etcd")]
-pub use etcd::EtcdStore;
+pub use etcd::{EtcdStore, Tls};
 use futures::future::BoxFuture;
 use libprocess::Node;
 pub use memory::MemoryStore;
 use serde::{Deserialize, Serialize};
 pub use simulated::SimulatedStore;
+pub use url::from_url;
 #[cfg(feature = "zookeeper")]
 pub use zookeeper::ZooKeeperStore;
 
@@ -96,52 +98,13 @@ pub enum StoreError {
     /// The address of the store is invalid.
     #[error("invalid address of the lease store: {0}")]
     InvalidUrl(String),
+    /// The store's TLS settings or credentials are incomplete, or cannot be loaded.
+    #[error("invalid setting of the lease store: {0}")]
+    InvalidSetting(String),
 }
 
 impl<S: LeaseStore + ?Sized> LeaseStore for Arc<S> {
     fn grant<'a>(&'a self, node: &'a Node, ttl: Duration) -> StoreFuture<'a, Arc<dyn Lease>> {
         S::grant(self, node, ttl)
     }
-}
-
-/// Returns the store at `etcd://HOST:PORT,…/PREFIX` or `zk://HOST:PORT,…/PATH`. The path keeps clusters apart. For
-/// credentials or TLS, use the store's own type.
-///
-/// # Errors
-///
-/// Fails if the URL has another form, or the engine's Cargo feature is off.
-pub fn from_url(url: &str) -> Result<Arc<dyn LeaseStore>, StoreError> {
-    let invalid = |reason: &str| StoreError::InvalidUrl(reason.to_owned());
-    let expected = || invalid("expected etcd://HOST:PORT/PREFIX or zk://HOST:PORT/PATH");
-    let (scheme, rest) = url.trim().split_once("://").ok_or_else(expected)?;
-    let (hosts, path) = rest.split_at(rest.find('/').ok_or_else(expected)?);
-    let hosts: Vec<_> = hosts.split(',').map(str::trim).collect();
-    check_location(&hosts, path)?;
-    match scheme.to_ascii_lowercase().as_str() {
-        #[cfg(feature = "etcd")]
-        "etcd" => Ok(Arc::new(EtcdStore::new(hosts.iter().map(|host| format!("http://{host}")), path)?)),
-        #[cfg(not(feature = "etcd"))]
-        "etcd" => Err(invalid("enable the Cargo feature 'etcd' of libprocess-cluster")),
-        #[cfg(feature = "zookeeper")]
-        "zk" => Ok(Arc::new(ZooKeeperStore::new(hosts, path)?)),
-        #[cfg(not(feature = "zookeeper"))]
-        "zk" => Err(invalid("enable the Cargo feature 'zookeeper' of libprocess-cluster")),
-        _ => Err(expected()),
-    }
-}
-
-fn check_location(servers: &[impl AsRef<str>], path: &str) -> Result<(), StoreError> {
-    let has_port = |server: &str| {
-        server.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
-    };
-    let reason = if servers.iter().any(|server| server.as_ref().contains('@')) {
-        "credentials do not belong in the address; use the store's method 'credentials'"
-    } else if servers.is_empty() || !servers.iter().all(|server| has_port(server.as_ref())) {
-        "each server needs a host and a port"
-    } else if path.trim_matches('/').is_empty() {
-        "a path must name the cluster, such as /bank"
-    } else {
-        return Ok(());
-    };
-    Err(StoreError::InvalidUrl(reason.to_owned()))
 }

@@ -3,17 +3,18 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use futures::future::try_join_all;
 use libprocess::Node;
-use libprocess::http::{Client, HeaderMap, Method};
 use libprocess_cluster::store::{
-    Entry, EtcdStore, Lease, LeaseStore, MemoryStore, SimulatedStore, StoreError, ZooKeeperStore, from_url,
+    Entry, Lease, LeaseStore, MemoryStore, SimulatedStore, StoreError, from_url,
 };
-use serde_json::json;
+use tokio::net::TcpSocket;
 use tokio::time::sleep;
 
 use crate::engines::Engine;
+use crate::zookeeper;
 
-const LONG: Duration = Duration::from_secs(60);
+pub(crate) const LONG: Duration = Duration::from_secs(60);
 const SHORT: Duration = Duration::from_secs(3);
 
 /// Waits for a server that has just started.
@@ -29,13 +30,13 @@ pub(crate) async fn first_grant(store: &dyn LeaseStore, node: &Node) -> Result<A
     }
 }
 
-async fn entries(lease: &dyn Lease) -> Vec<Entry> {
+pub(crate) async fn entries(lease: &dyn Lease) -> Vec<Entry> {
     let mut entries = lease.list().await.unwrap();
     entries.sort_by_key(|entry| entry.revision);
     entries
 }
 
-async fn names(lease: &dyn Lease) -> Vec<String> {
+pub(crate) async fn names(lease: &dyn Lease) -> Vec<String> {
     entries(lease).await.into_iter().map(|entry| entry.name).collect()
 }
 
@@ -91,6 +92,54 @@ async fn check_contract(store: &dyn LeaseStore, neighbor: &dyn LeaseStore) {
     );
 }
 
+/// The store must be empty.
+async fn check_permanent_entries(store: &dyn LeaseStore) {
+    let node = Node::builder().start().await.unwrap();
+    let (one, other) = (store.grant(&node, LONG).await.unwrap(), store.grant(&node, LONG).await.unwrap());
+    one.create_permanent("epoch-1").await.unwrap();
+    let listed = entries(&*one).await;
+    one.revoke().await.unwrap();
+    other.create_permanent("epoch-1").await.unwrap();
+    other.create("epoch-1", "leased").await.unwrap();
+    assert_eq!(entries(&*other).await, listed);
+    let [entry] = <[Entry; 1]>::try_from(listed).unwrap();
+    assert_eq!(entry, Entry { name: "epoch-1".into(), value: String::new(), lease: 0, ..entry });
+
+    other.remove("epoch-1", entry.revision + 1).await.unwrap();
+    assert_eq!(names(&*other).await, ["epoch-1"]);
+    other.create_permanent("epoch-2").await.unwrap();
+    other.remove("epoch-1", entry.revision).await.unwrap();
+    assert_eq!(names(&*other).await, ["epoch-2"]);
+
+    // A listing never falls between an entry and its successor.
+    let reader = store.grant(&node, LONG).await.unwrap();
+    let replacing = async {
+        for epoch in 3..30 {
+            let [old] = <[Entry; 1]>::try_from(entries(&*other).await).unwrap();
+            let name = format!("epoch-{epoch}");
+            other.create_permanent(&name).await.unwrap();
+            other.remove(&old.name, old.revision).await.unwrap();
+        }
+    };
+    let reading = async {
+        loop {
+            assert_ne!(entries(&*reader).await, []);
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::select! {
+        () = replacing => {}
+        () = reading => {}
+    }
+}
+
+/// Returns a socket that refuses connections.
+fn dead_server() -> TcpSocket {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    socket
+}
+
 #[tokio::test]
 async fn memory_store_keeps_the_contract() {
     check_contract(&MemoryStore::new(), &MemoryStore::new()).await;
@@ -106,53 +155,49 @@ async fn simulated_store_keeps_the_contract() {
 }
 
 #[tokio::test]
-async fn etcd_keeps_the_contract_with_a_dead_endpoint_and_with_credentials() {
-    let Some(etcd) = Engine::etcd() else { return };
-    let store = from_url(&format!("etcd://127.0.0.1:1,{}/bank", etcd.address)).unwrap();
-    let node = Node::builder().start().await.unwrap();
-    first_grant(&store, &node).await.unwrap();
+async fn etcd_keeps_the_contract_with_a_dead_endpoint_and_a_config_file() {
+    let Some(etcd) = Engine::etcd_with_config_file() else { return };
+    let dead = dead_server();
+    let store = from_url(&format!("etcd://{},{}/bank", dead.local_addr().unwrap(), etcd.address)).unwrap();
     check_contract(&store, &from_url(&etcd.url("/bank/nested")).unwrap()).await;
-
-    let endpoint = format!("http://{}", etcd.address);
-    for (path, body) in [
-        ("user/add", json!({ "name": "root", "password": "sesame" })),
-        ("role/add", json!({ "name": "root" })),
-        ("user/grant", json!({ "user": "root", "role": "root" })),
-        ("enable", json!({})),
-    ] {
-        let url = format!("{endpoint}/v3/auth/{path}");
-        assert_eq!(
-            Client::new()
-                .request(Method::POST, &url, HeaderMap::new(), body.to_string())
-                .await
-                .unwrap()
-                .status,
-            200
-        );
-    }
-    let guarded = EtcdStore::new([&endpoint], "/guarded").unwrap();
-    check_credentials(&guarded.clone().credentials("root", "sesame"), &guarded.credentials("root", "wrong"))
-        .await;
+    check_permanent_entries(&from_url(&etcd.url("/ban")).unwrap()).await;
 }
 
 #[tokio::test]
-async fn zookeeper_keeps_the_contract_with_a_dead_server_and_with_credentials() {
-    let Some(zookeeper) = Engine::zookeeper() else { return };
-    let store = from_url(&format!("ZK://127.0.0.1:1,{}/bank/", zookeeper.address)).unwrap();
-    check_contract(&store, &from_url(&zookeeper.url("/bank/nested")).unwrap()).await;
-    let guarded = ZooKeeperStore::new([&zookeeper.address], "/guarded").unwrap();
-    check_credentials(&guarded.clone().credentials("ann", "sesame"), &guarded.credentials("ann", "wrong"))
-        .await;
+async fn zookeeper_keeps_the_contract_with_a_dead_server_and_with_acls() {
+    let Some(server) = Engine::zookeeper() else { return };
+    let dead = dead_server();
+    let store = from_url(&format!("ZK://{},{}/bank/", dead.local_addr().unwrap(), server.address)).unwrap();
+    first_grant(&store, &Node::builder().start().await.unwrap()).await.unwrap();
+    check_contract(&store, &from_url(&server.url("/bank/nested")).unwrap()).await;
+    check_permanent_entries(&from_url(&server.url("/ban")).unwrap()).await;
+    // These share the server, which is slow to start.
+    zookeeper::check_credentials(&server).await;
+    zookeeper::check_prepared_path(&server).await;
+    zookeeper::check_unreadable_entries(&server).await;
 }
 
-async fn check_credentials(allowed: &dyn LeaseStore, denied: &dyn LeaseStore) {
+/// One member with the greatest number of shards, and a second claim for each.
+#[tokio::test]
+#[ignore = "takes minutes"]
+async fn engines_hold_thousands_of_claims_and_large_values() {
     let node = Node::builder().start().await.unwrap();
-    let lease = allowed.grant(&node, LONG).await.unwrap();
-    lease.create("a", "").await.unwrap();
-    lease.renew().await.unwrap();
-    assert_eq!(names(&*lease).await, ["a"]);
-    let listed = async { denied.grant(&node, LONG).await?.list().await }.await;
-    assert!(matches!(listed, Err(StoreError::Rejected(_))), "{listed:?}");
+    for server in [Engine::etcd(), Engine::zookeeper()].into_iter().flatten() {
+        let store = from_url(&server.url("/bank")).unwrap();
+        let (one, other) =
+            (first_grant(&store, &node).await.unwrap(), store.grant(&node, LONG).await.unwrap());
+        one.create("member", &"kind ".repeat(100_000)).await.unwrap();
+        let claims: Vec<_> =
+            (0..8192).map(|slot| format!("claim-{slot}-{:x}-{:x}", u64::MAX, one.id())).collect();
+        let value = "v".repeat(600);
+        for batch in claims.chunks(64) {
+            try_join_all(batch.iter().map(|name| one.create(name, &value))).await.unwrap();
+            try_join_all([one.renew(), other.renew()]).await.unwrap();
+        }
+        assert_eq!(entries(&*other).await.len(), claims.len() + 1);
+        one.revoke().await.unwrap();
+        assert_eq!(entries(&*other).await, []);
+    }
 }
 
 #[test]
@@ -165,7 +210,10 @@ fn invalid_urls_are_rejected() {
         "zk://u:p@host:1/a",
         "consul://host:1/a",
         "zk://a:1,/b",
+        "etcds://ann:sesame@host:1/a",
+        "etcds://a b:1/a",
     ] {
-        assert!(matches!(from_url(url).err(), Some(StoreError::InvalidUrl(_))), "{url}");
+        let error = from_url(url).err();
+        assert!(matches!(&error, Some(StoreError::InvalidUrl(text)) if !text.contains("sesame")), "{url}");
     }
 }
