@@ -11,9 +11,11 @@ use libprocess::{Node, Process};
 
 use crate::builder::Settings;
 use crate::envelope::NAME_BYTES_MAX;
+use crate::inbox::Inbox;
 use crate::kind::{Kind, TypedKind};
 use crate::member::{self, Guard};
 use crate::metrics::Metrics;
+use crate::outbox::Outbox;
 use crate::placement::shard_of;
 use crate::routes::Routes;
 use crate::shared::{Phase, ROUTER_ID, Shared};
@@ -45,7 +47,8 @@ impl Cluster {
             routes: Default::default(),
             shards: Default::default(),
             awaited: Default::default(),
-            outbox: Default::default(),
+            inbox: Inbox::new(node),
+            outbox: Outbox::new(node),
             metrics: Default::default(),
             unclean_exits: Default::default(),
             terminated_shards: Default::default(),

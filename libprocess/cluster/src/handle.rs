@@ -1,38 +1,36 @@
 //! The handles that send requests to the owner of a key.
 
+mod search;
+
 use std::fmt;
-use std::pin::pin;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::FutureExt;
-use futures::future::{BoxFuture, Either, select};
+use futures::future::BoxFuture;
 use libprocess::remote::{AskError, Codec, RemotePid, Request};
+pub(crate) use search::{Obstacle, Search, reply_of};
 use tracing::warn;
 
-use crate::envelope::{self, NAME_BYTES_MAX, ROUTED, Urgency};
-use crate::placement::shard_of;
+use crate::envelope::{Header, NAME_BYTES_MAX, ROUTED, Urgency};
+use crate::outbox::{Outbox, Tell};
 use crate::routes::Route;
 use crate::shard::Shard;
 use crate::shared::Shared;
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// A tell waits for as long as the node is in the cluster.
-const TELL_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
-
-/// The delay before a request that has not run is sent again. It doubles with each attempt.
-const RETRY_DELAY_MIN: Duration = Duration::from_millis(10);
-const RETRY_DELAY_MAX: Duration = Duration::from_millis(500);
-
 /// A handle to the actors of one kind. Cloning it is cheap.
 #[derive(Clone)]
-pub struct Keys(Arc<Target>);
+pub struct Keys {
+    origin: Arc<Origin>,
+    kind: Arc<str>,
+}
 
-struct Target {
+/// Where the requests of a handle come from.
+struct Origin {
     shared: Arc<Shared>,
-    kind: String,
     /// The shard of the actor to which the handle was given, if any.
     sender: Weak<Shard>,
 }
@@ -41,39 +39,38 @@ struct Target {
 #[derive(Clone)]
 #[doc(alias("EntityRef", "GrainReference"))]
 pub struct ClusterPid {
-    keys: Keys,
-    key: Arc<str>,
+    origin: Arc<Origin>,
+    id: KeyId,
     timeout: Duration,
-    /// Applies the rule for a caller that goes away.
-    if_gone: fn(&RemotePid) -> RemotePid,
+    /// Applies another rule than the default for a caller that goes away.
+    if_gone: Option<fn(&RemotePid) -> RemotePid>,
 }
 
-/// An encoded request.
-pub(crate) struct Message {
-    pub(crate) name: &'static str,
-    pub(crate) payload: Vec<u8>,
-    mode: Mode,
+/// A key of a kind.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct KeyId {
+    pub(crate) kind: Arc<str>,
+    pub(crate) key: Arc<str>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Mode {
-    Ask,
-    /// Nobody could repeat a tell, so it also waits for an owner that is overloaded.
-    Tell,
+/// An encoded request that is within the limits.
+struct Message {
+    name: &'static str,
+    payload: Vec<u8>,
 }
 
 impl Keys {
     pub(crate) fn new(shared: &Arc<Shared>, kind: &str, sender: Weak<Shard>) -> Self {
-        Self(Arc::new(Target { shared: Arc::clone(shared), kind: kind.to_owned(), sender }))
+        Self { origin: Arc::new(Origin { shared: Arc::clone(shared), sender }), kind: kind.into() }
     }
 
     /// Returns the handle of a key, which has at most 1,024 bytes. Its actor starts with the first request.
     pub fn get(&self, key: impl AsRef<str>) -> ClusterPid {
         ClusterPid {
-            keys: self.clone(),
-            key: key.as_ref().into(),
+            origin: Arc::clone(&self.origin),
+            id: KeyId { kind: Arc::clone(&self.kind), key: key.as_ref().into() },
             timeout: DEFAULT_TIMEOUT,
-            if_gone: RemotePid::clone,
+            if_gone: None,
         }
     }
 }
@@ -89,13 +86,13 @@ impl ClusterPid {
     /// Returns a handle whose asks also interrupt a handler that has started, as [`RemotePid::cancel_on_drop`] does.
     #[must_use]
     pub fn cancel_on_drop(&self) -> Self {
-        Self { if_gone: RemotePid::cancel_on_drop, ..self.clone() }
+        Self { if_gone: Some(RemotePid::cancel_on_drop), ..self.clone() }
     }
 
     /// Returns a handle whose queued asks outlive their caller, as [`RemotePid::run_to_completion`] does.
     #[must_use]
     pub fn run_to_completion(&self) -> Self {
-        Self { if_gone: RemotePid::run_to_completion, ..self.clone() }
+        Self { if_gone: Some(RemotePid::run_to_completion), ..self.clone() }
     }
 
     /// Sends `request` to the actor's [handler](libprocess::Context::install_request) and waits for the reply. Nothing is
@@ -109,9 +106,9 @@ impl ClusterPid {
     ///
     /// | Error | Cause |
     /// |---|---|
-    /// | `NotSent` | No owner took the request before the timeout, or this node has left. |
+    /// | `NotSent` | No owner took the request before the timeout, or this node has left. The text names the cause, such as a kind that no member has, or an earlier tell that is held up. |
     /// | `ConnectionLost` | The owner has crashed, cannot be reached or has lost its lease. |
-    /// | `InvalidRequest` | The request or the key is too large, or the owner does not know the kind. |
+    /// | `InvalidRequest` | The request or the key is too large, or the owner cannot decode the request. |
     /// | `StartFailed` | The actor could not start, and the timeout leaves no time for another attempt. |
     /// | `Failed` | The handler's future has failed. |
     ///
@@ -130,22 +127,36 @@ impl ClusterPid {
 
     /// Like [`ClusterPid::try_tell`], but only returns whether the request is queued, and logs why it is not.
     pub fn tell<Q: Request>(&self, request: &Q) -> bool {
-        self.try_tell(request).inspect_err(|error| self.log_failure(Q::NAME, error)).is_ok()
+        self.try_tell(request).inspect_err(|error| self.log_refusal(Q::NAME, error)).is_ok()
     }
 
-    /// Queues `request` on this node, and does not wait for the reply. It has no timeout and runs to completion, after the
-    /// earlier ones that this node has queued for the key, and before this node's later asks. Each takes a round trip. If
-    /// it fails, for example because its owner crashes, a warning is logged.
+    /// Queues `request` on this node, and does not wait for the reply. It has no timeout and runs to completion,
+    /// at most once, after the earlier tells that this node has queued for the key, and before this node's
+    /// later asks. If it fails, a warning is logged.
+    ///
+    /// Up to 256 tells to a key share a round trip. If the owner crashes, those may or may not have run, and
+    /// the rest goes to the next owner.
+    ///
+    /// A tell waits while no member has its kind. If the owner has no handler for it or cannot decode it, as in
+    /// a rolling upgrade, it waits for the next owner, and so do this node's later requests to the key. It is
+    /// given up once the members have stayed the same for 15 minutes, or at once if the owner is this node.
     ///
     /// The order holds per node, so the tells of an actor that has moved can overtake those from before the move.
     ///
     /// # Errors
     ///
-    /// Fails with [`AskError::Overloaded`] if 65,536 requests or 64 MiB are queued, and otherwise like an ask that is not sent.
+    /// Fails with [`AskError::Overloaded`] if a queue is full, and otherwise like an ask that is not sent.
+    ///
+    /// | Queue | Tells | Bytes |
+    /// |---|---|---|
+    /// | One key | 16,384 | 8 MiB |
+    /// | One key, while the node's is half full | 64 | 64 KiB |
+    /// | The node | 131,072 | 64 MiB |
     pub fn try_tell<Q: Request>(&self, request: &Q) -> Result<(), AskError> {
-        let message = self.message(Q::NAME, <Q::Codec as Codec<Q>>::encode(request))?;
-        let to = Self { timeout: TELL_TIMEOUT, ..self.run_to_completion() };
-        self.shared().outbox.push(to, Message { mode: Mode::Tell, ..message })
+        let Message { name, payload } = self.message(Q::NAME, <Q::Codec as Codec<Q>>::encode(request))?;
+        // The limits count the length, so a queued tell keeps no spare capacity.
+        let payload = payload.into_boxed_slice().into();
+        Outbox::push(self.shared(), &self.id, Tell { name, payload, queued_at: self.shared().node.now() })
     }
 
     /// Asks with an encoded request, and also returns the route that has answered. The ask does not wait for
@@ -156,136 +167,105 @@ impl ClusterPid {
         name: &'static str,
         payload: Vec<u8>,
     ) -> Result<(Bytes, Arc<Route>), AskError> {
-        self.deliver_within(self.timeout, &self.message(name, Ok(payload))?).await
-    }
-
-    /// Returns the urgency of an ask by the calling code.
-    pub(crate) fn urgency(&self) -> Urgency {
-        let is_awaited = self.keys.0.sender.upgrade().is_some_and(|shard| shard.is_awaited());
-        if is_awaited || self.shared().is_caller_awaited() { Urgency::Awaited } else { Urgency::Ordinary }
+        self.deliver(&self.message(name, Ok(payload))?, self.timeout).await
     }
 
     pub(crate) fn shared(&self) -> &Arc<Shared> {
-        &self.keys.0.shared
+        &self.origin.shared
     }
 
-    /// Returns the kind and the key.
-    pub(crate) fn id(&self) -> (String, String) {
-        (self.keys.0.kind.clone(), self.key.to_string())
+    /// Returns the urgency of an ask by the calling code.
+    fn urgency(&self) -> Urgency {
+        let is_awaited = self.origin.sender.upgrade().is_some_and(|shard| shard.is_awaited());
+        if is_awaited || self.shared().is_caller_awaited() { Urgency::Awaited } else { Urgency::Ordinary }
     }
 
-    pub(crate) fn log_failure(&self, name: &str, error: &AskError) {
-        warn!(kind = self.keys.0.kind, key = &*self.key, name, %error, "a message to a key has failed");
+    fn log_refusal(&self, name: &str, error: &AskError) {
+        warn!(kind = &*self.id.kind, key = &*self.id.key, name, %error, "a tell to a key was not queued");
     }
 
     fn message(&self, name: &'static str, encoded: Result<Vec<u8>, String>) -> Result<Message, AskError> {
         let payload = encoded.map_err(AskError::InvalidRequest)?;
         self.shared().check_size(payload.len())?;
-        if [&self.keys.0.kind, &*self.key, name].iter().any(|text| text.len() > NAME_BYTES_MAX) {
+        if [&*self.id.kind, &*self.id.key, name].iter().any(|text| text.len() > NAME_BYTES_MAX) {
             let cause =
                 format!("a kind, a key and the name of a request may have at most {NAME_BYTES_MAX} bytes");
             return Err(AskError::InvalidRequest(cause));
         }
-        Ok(Message { name, payload, mode: Mode::Ask })
+        Ok(Message { name, payload })
     }
 
     fn ask_encoded(self, message: Result<Message, AskError>) -> BoxFuture<'static, Result<Bytes, AskError>> {
         Box::pin(async move {
-            let message = message?;
-            let _pending = self.shared().outbox.begin_ask()?;
-            let mut timeout = self.timeout;
-            if let Some(delivered) = self.shared().outbox.barrier(&self) {
-                let (clock, began) = (self.shared().node.clock(), self.shared().node.now());
-                let waited = clock.timeout(self.timeout, delivered).await;
-                waited
-                    .ok_or_else(|| {
-                        AskError::NotSent("earlier messages to the key are still queued".to_owned())
-                    })?
-                    .ok();
-                timeout = timeout.saturating_sub(clock.now() - began);
-            }
-            Ok(self.deliver_within(timeout, &message).await?.0)
+            let metrics = &self.shared().metrics;
+            metrics.asks.inc();
+            self.ask_after_tells(message).await.inspect_err(|_| metrics.asks_failed.inc())
         })
     }
 
-    /// Sends a request until an owner takes it.
-    pub(crate) async fn deliver(&self, message: &Message) -> Result<Bytes, AskError> {
-        Ok(self.deliver_within(self.timeout, message).await?.0)
+    async fn ask_after_tells(&self, message: Result<Message, AskError>) -> Result<Bytes, AskError> {
+        let (message, clock) = (message?, self.shared().node.clock());
+        let mut pending = self.shared().outbox.begin_ask(&self.id)?;
+        let mut timeout = self.timeout;
+        if pending.is_behind_tells
+            && let Some(turn) = pending.turn(self.urgency())
+        {
+            let began = clock.now();
+            let has_turn = clock.timeout(timeout, turn).await.is_some();
+            timeout = timeout.saturating_sub(clock.now() - began);
+            if !has_turn || timeout.is_zero() {
+                return Err(pending.not_sent());
+            }
+        }
+        Ok(self.deliver(&message, timeout).await?.0)
     }
 
-    async fn deliver_within(
-        &self,
-        timeout: Duration,
-        message: &Message,
-    ) -> Result<(Bytes, Arc<Route>), AskError> {
-        let Shared { node, routes, settings, refresh, .. } = &**self.shared();
-        let (shard, began) = (shard_of(&self.key, settings.shards), node.now());
-        let (mut left, mut delay) = (timeout, RETRY_DELAY_MIN);
+    /// Sends a request until an owner takes it.
+    async fn deliver(&self, message: &Message, timeout: Duration) -> Result<(Bytes, Arc<Route>), AskError> {
+        let shared = &**self.shared();
+        let (mut search, began) = (Search::new(shared, &self.id), shared.node.now());
+        let time_left = || timeout.saturating_sub(shared.node.now() - began);
+        let mut left = timeout;
         loop {
-            let (owner, version, is_closed) = routes
-                .read(|routes| (routes.owner(&self.keys.0.kind, shard), routes.version, routes.is_closed));
-            let refusal = match owner {
-                None if is_closed => return Err(has_left()),
-                None => None,
-                Some(owner) => match self.attempt(&owner, message, left).await {
-                    Err(
-                        error @ (AskError::NoSuchProcess | AskError::ShuttingDown | AskError::NotSent(_)),
-                    ) => Some((owner, error)),
-                    Err(error @ AskError::Overloaded) if message.mode != Mode::Ask => Some((owner, error)),
-                    outcome => return outcome.map(|reply| (reply, owner)),
+            let obstacle = match search.owner() {
+                Err(obstacle @ Obstacle::HasLeft) => return Err(obstacle.into()),
+                Err(obstacle) => obstacle,
+                Ok(owner) => match self.attempt(&owner, message, left).await {
+                    Ok(reply) => return Ok((reply, owner)),
+                    Err(error) => {
+                        let obstacle = search.obstacle_in(&error, &owner).ok_or(error)?;
+                        shared.metrics.resends.inc();
+                        obstacle
+                    }
                 },
             };
-            if routes.update_quietly(|routes| routes.may_refresh(node.now(), settings.lease_ttl / 20)) {
-                refresh.notify_one();
-            }
-            let time_left = || timeout.saturating_sub(node.now() - began);
-            node.clock()
-                .timeout(delay.min(time_left()), routes.wait_until(|routes| routes.version != version))
-                .await;
-            (left, delay) = (time_left(), (2 * delay).min(RETRY_DELAY_MAX));
+            search.back_off(&obstacle, time_left()).await;
+            left = time_left();
             if left.is_zero() {
-                return Err(AskError::NotSent(match refusal {
-                    None if version == 0 => "this node has not joined the cluster".to_owned(),
-                    None => format!("shard {shard} had no owner for {timeout:?}"),
-                    Some((owner, AskError::NotSent(cause))) => {
-                        format!("cannot connect to {}: {cause}", owner.router)
-                    }
-                    Some((owner, _)) => format!("{} does not serve shard {shard}", owner.router),
-                }));
+                return Err(obstacle.into());
             }
         }
     }
 
     async fn attempt(&self, owner: &Route, message: &Message, timeout: Duration) -> Result<Bytes, AskError> {
-        let kind = &self.keys.0.kind;
-        let urgency = match message.mode {
-            Mode::Ask => self.urgency(),
-            Mode::Tell => self.shared().outbox.urgency(self),
-        };
-        let envelope =
-            envelope::encode(owner.lease, urgency, [kind, &self.key, message.name], &message.payload);
-        let router = (self.if_gone)(&owner.router.with_timeout(timeout));
-        match select(router.ask_raw(ROUTED, envelope), pin!(owner.is_lost.wait_until(|is_lost| *is_lost)))
-            .await
-        {
-            Either::Left((outcome, _)) => outcome,
-            Either::Right(_) => Err(AskError::ConnectionLost),
+        let KeyId { kind, key } = &self.id;
+        let header = Header { lease: owner.lease, urgency: self.urgency(), kind, key };
+        let mut router = owner.router.with_timeout(timeout);
+        if let Some(apply_rule) = self.if_gone {
+            router = apply_rule(&router);
         }
+        reply_of(owner, router.ask_raw(ROUTED, header.encode(message.name, &message.payload))).await
     }
-}
-
-pub(crate) fn has_left() -> AskError {
-    AskError::NotSent("this node is no longer in the cluster".to_owned())
 }
 
 impl fmt::Debug for Keys {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Keys({})", self.0.kind)
+        write!(f, "Keys({})", self.kind)
     }
 }
 
 impl fmt::Debug for ClusterPid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "ClusterPid({} {:?})", self.keys.0.kind, self.key)
+        write!(f, "ClusterPid({} {:?})", self.id.kind, self.id.key)
     }
 }

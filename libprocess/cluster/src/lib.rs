@@ -55,6 +55,7 @@ mod envelope;
 mod error;
 pub mod guide;
 mod handle;
+mod inbox;
 mod kind;
 mod member;
 mod membership;

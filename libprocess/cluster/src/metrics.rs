@@ -70,7 +70,7 @@ metrics! {
         handovers: "Shards that this node has begun to hand over.",
         asks: "Asks that this node has made.",
         asks_failed: "Asks of this node that have ended with an error.",
-        resends: "Asks and batches of tells that an owner has not taken, and that were sent again.",
+        resends: "Asks and batches of tells that an owner has not taken, so that they are sent again.",
         tells: "Tells that this node has queued.",
         tells_refused: "Tells that this node has not queued, because a queue was full.",
         tells_failed: "Queued tells that have failed, or whose outcome is unknown.",
@@ -96,7 +96,6 @@ fn shards(shared: &Shared, holding: Holding) -> usize {
 #[derive(Default)]
 pub(crate) struct Count(RwLock<Option<Counter>>);
 
-#[allow(dead_code)]
 impl Count {
     pub(crate) fn inc(&self) {
         self.add(1);

@@ -1,188 +1,199 @@
-//! The requests that a node has queued without waiting for their replies.
-//!
-//! Each key has one of them in flight. Otherwise one that must be sent again could be overtaken.
+//! The tells that a node has queued, and the asks that it has in flight.
 
-use std::collections::{BTreeMap, VecDeque};
+mod courier;
+mod queues;
 
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use courier::Courier;
 use libprocess::remote::AskError;
-use libprocess::{Future, Promise};
+use libprocess::{Future, Node, Promise, Time};
+pub(crate) use queues::Tell;
+use queues::{Place, Pushed, Queues, Rest};
 
-use crate::ClusterPid;
 use crate::envelope::Urgency;
-use crate::handle::{Message, has_left};
+use crate::envelope::batch::BatchId;
+use crate::handle::{KeyId, Obstacle};
 use crate::shared::Shared;
 use crate::signal::Signal;
-
-const MESSAGES_MAX: usize = 1 << 16;
-const BYTES_MAX: usize = 64 << 20;
 
 /// Limits the wait for tells that cause further tells, because actors may keep each other busy forever.
 const SETTLE_ROUNDS_MAX: usize = 16;
 
-#[derive(Default)]
-pub(crate) struct Outbox(Signal<State>);
+/// The least time between two warnings about requests that are held up.
+const WARNING_INTERVAL: Duration = Duration::from_secs(10);
+
+pub(crate) struct Outbox {
+    state: Signal<State>,
+    /// Tells the batches of this outbox from those of other nodes, and of earlier runs of this one.
+    sender: u64,
+    batches: AtomicU64,
+}
 
 #[derive(Default)]
 struct State {
-    /// By kind and key. A queue exists while a task works on it.
-    queues: BTreeMap<(String, String), Queue>,
-    messages: usize,
-    bytes: usize,
-    /// The number of messages so far that have been handled or have failed.
+    /// Each queue has a [`Courier`].
+    queues: Queues<Promise<()>>,
+    /// The number of tells so far that have been handled or have failed.
     finished: u64,
     failures: u64,
     /// The number of asks that wait for their replies.
     asks: usize,
+    warned_at: Option<Time>,
     is_closed: bool,
 }
 
-#[derive(Default)]
-struct Queue {
-    items: VecDeque<Item>,
-    /// The urgency of each barrier among them.
-    barriers: VecDeque<Urgency>,
-}
-
-enum Item {
-    Message(ClusterPid, Message),
-    /// An ask that waits for the messages before it.
-    Barrier(Promise<()>),
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fate {
+    Handled,
+    Failed,
 }
 
 /// Counts an ask as waiting for its reply.
-pub(crate) struct PendingAsk<'a>(&'a Outbox);
+pub(crate) struct PendingAsk<'a> {
+    outbox: &'a Outbox,
+    id: &'a KeyId,
+    pub(crate) is_behind_tells: bool,
+    place: Option<Place>,
+}
+
+impl PendingAsk<'_> {
+    /// Returns a future that completes when the tells that are queued for the key have finished.
+    pub(crate) fn turn(&mut self, urgency: Urgency) -> Option<Future<()>> {
+        let (promise, turn) = Promise::pair();
+        self.place = self.outbox.state.update_quietly(|state| state.queues.wait(self.id, urgency, promise));
+        self.place.map(|_| turn)
+    }
+
+    /// Returns the error of an ask whose turn has not come in time.
+    pub(crate) fn not_sent(&self) -> AskError {
+        let cause = match self.outbox.state.read(|state| state.queues.obstacle(self.id)) {
+            Some(obstacle) => format!("earlier tells to the key are still queued, because {obstacle}"),
+            None => "earlier tells to the key are still queued".to_owned(),
+        };
+        AskError::NotSent(cause)
+    }
+}
 
 impl Drop for PendingAsk<'_> {
     fn drop(&mut self) {
-        let signal = &self.0.0;
-        let is_awaited = signal.update_quietly(|state| {
+        let (_withdrawn, is_awaited) = self.outbox.state.update_quietly(|state| {
             state.asks -= 1;
-            state.is_closed
+            (self.place.and_then(|place| state.queues.withdraw(self.id, place)), state.is_closed)
         });
         if is_awaited {
-            signal.update(|_| ());
+            self.outbox.state.update(|_| ());
         }
     }
 }
 
 impl Outbox {
-    pub(crate) fn begin_ask(&self) -> Result<PendingAsk<'_>, AskError> {
-        self.0.update_quietly(|state| {
+    pub(crate) fn new(node: &Node) -> Self {
+        // This hasher has fixed keys, so that a simulation can be replayed.
+        let mut hasher = DefaultHasher::new();
+        (node.address(), node.now().as_nanos()).hash(&mut hasher);
+        Self { state: Signal::default(), sender: hasher.finish(), batches: AtomicU64::new(0) }
+    }
+
+    pub(crate) fn begin_ask<'a>(&'a self, id: &'a KeyId) -> Result<PendingAsk<'a>, Obstacle> {
+        self.state.update_quietly(|state| {
             if state.is_closed {
-                return Err(has_left());
+                return Err(Obstacle::HasLeft);
             }
             state.asks += 1;
-            Ok(PendingAsk(self))
+            Ok(PendingAsk { outbox: self, id, is_behind_tells: state.queues.has_tells(id), place: None })
         })
     }
 
     /// Once the outbox is closed, waits for the replies to earlier asks, for at most the stop timeout.
     pub(crate) async fn wait_for_asks(&self, shared: &Shared) {
-        let answered = self.0.wait_until(|state| state.asks == 0);
+        let answered = self.state.wait_until(|state| state.asks == 0);
         shared.node.clock().timeout(shared.settings.stop_timeout, answered).await;
     }
 
-    pub(crate) fn push(&self, to: ClusterPid, message: Message) -> Result<(), AskError> {
-        let (id, shared) = (to.id(), to.shared().clone());
-        let is_first = self.0.update_quietly(|state| {
-            if state.is_closed {
-                return Err(has_left());
-            }
-            if state.messages >= MESSAGES_MAX || state.bytes >= BYTES_MAX {
+    pub(crate) fn push(shared: &Arc<Shared>, id: &KeyId, tell: Tell) -> Result<(), AskError> {
+        let pushed = shared.outbox.state.update_quietly(|state| {
+            if state.is_closed { Err(Obstacle::HasLeft) } else { Ok(state.queues.push(id, tell)) }
+        })?;
+        match pushed {
+            Pushed::Refused => {
+                shared.metrics.tells_refused.inc();
                 return Err(AskError::Overloaded);
             }
-            state.messages += 1;
-            state.bytes += message.payload.len();
-            let is_first = !state.queues.contains_key(&id);
-            state.queues.entry(id.clone()).or_default().items.push_back(Item::Message(to, message));
-            Ok(is_first)
-        })?;
-        if is_first {
-            shared.node.clone().run(async move { shared.outbox.deliver(id).await });
+            Pushed::First => {
+                let (sender, id) = (Arc::clone(shared), id.clone());
+                shared.node.run(async move { Courier::new(&sender, &id).run().await });
+            }
+            Pushed::Behind => {}
         }
+        shared.metrics.tells.inc();
         Ok(())
     }
 
-    /// Returns a future that completes when the messages that are queued for a key have been handled, if there are any.
-    pub(crate) fn barrier(&self, to: &ClusterPid) -> Option<Future<()>> {
-        if self.0.read(|state| state.queues.is_empty()) {
-            return None;
-        }
-        let urgency = to.urgency();
-        self.0.update_quietly(|state| {
-            let queue = state.queues.get_mut(&to.id())?;
-            let (promise, reached) = Promise::pair();
-            queue.items.push_back(Item::Barrier(promise));
-            queue.barriers.push_back(urgency);
-            Some(reached)
-        })
-    }
-
-    /// A queued message is as urgent as the asks behind it.
-    pub(crate) fn urgency(&self, to: &ClusterPid) -> Urgency {
-        self.0.read(|state| match state.queues.get(&to.id()).map(|queue| &queue.barriers) {
-            Some(barriers) if barriers.contains(&Urgency::Awaited) => Urgency::Awaited,
-            Some(barriers) if !barriers.is_empty() => Urgency::Ordinary,
-            _ => Urgency::Deferrable,
-        })
-    }
-
-    async fn deliver(&self, id: (String, String)) {
-        while let Some(item) = self.next(&id) {
-            match item {
-                Item::Barrier(promise) => promise.set(()),
-                Item::Message(to, message) => {
-                    let outcome =
-                        to.deliver(&message).await.inspect_err(|error| to.log_failure(message.name, error));
-                    self.0.update(|state| {
-                        state.finished += 1;
-                        state.failures += u64::from(outcome.is_err());
-                        state.messages -= 1;
-                        state.bytes -= message.payload.len();
-                    });
-                }
+    /// Returns `true` at most once per [`WARNING_INTERVAL`].
+    pub(crate) fn may_warn(&self, now: Time) -> bool {
+        self.state.update_quietly(|state| {
+            let is_due = state.warned_at.is_none_or(|last| now >= last + WARNING_INTERVAL);
+            if is_due {
+                state.warned_at = Some(now);
             }
-        }
-    }
-
-    fn next(&self, id: &(String, String)) -> Option<Item> {
-        self.0.update_quietly(|state| {
-            let queue = state.queues.get_mut(id)?;
-            let item = queue.items.pop_front();
-            match item {
-                Some(Item::Barrier(_)) => _ = queue.barriers.pop_front(),
-                Some(Item::Message(..)) => {}
-                None => _ = state.queues.remove(id),
-            }
-            item
+            is_due
         })
     }
 
-    /// Rejects further messages and asks.
+    fn next_batch_id(&self) -> BatchId {
+        BatchId { sender: self.sender, number: self.batches.fetch_add(1, Ordering::Relaxed) }
+    }
+
+    fn batch(&self, id: &KeyId, count: usize) -> (Vec<Tell>, Urgency) {
+        self.state.read(|state| state.queues.batch(id, count))
+    }
+
+    fn set_obstacle(&self, id: &KeyId, obstacle: Obstacle) {
+        self.state.update_quietly(|state| state.queues.set_obstacle(id, obstacle));
+    }
+
+    /// Removes the first tells of a key, and lets the asks behind them go.
+    fn finish(&self, id: &KeyId, count: usize, fate: Fate) -> Rest {
+        let (asks, rest) = self.state.update(|state| {
+            state.finished += count as u64;
+            if fate == Fate::Failed {
+                state.failures += count as u64;
+            }
+            state.queues.finish(id, count)
+        });
+        asks.into_iter().for_each(|ask| ask.set(()));
+        rest
+    }
+
+    /// Rejects further tells and asks.
     pub(crate) fn close(&self) {
-        self.0.update_quietly(|state| state.is_closed = true);
+        self.state.update_quietly(|state| state.is_closed = true);
     }
 
     /// Returns the number of tells that are queued or in flight.
     pub(crate) fn len(&self) -> usize {
-        self.0.read(|state| state.messages)
+        self.state.read(|state| state.queues.len())
     }
 
     pub(crate) fn failures(&self) -> u64 {
-        self.0.read(|state| state.failures)
+        self.state.read(|state| state.failures)
     }
 
-    /// Returns the number of messages that are still queued, or have failed after the first `failures`.
+    /// Returns the number of tells that are still queued, or have failed after the first `failures`.
     pub(crate) fn undelivered_since(&self, failures: u64) -> u64 {
-        self.0.read(|state| state.failures - failures + state.messages as u64)
+        self.state.read(|state| state.failures - failures + state.queues.len() as u64)
     }
 
-    /// Waits for as many messages as are queued now. Returns `false` if none finishes within the stop timeout.
+    /// Waits for as many tells as are queued now. Returns `false` if none finishes within the stop timeout.
     pub(crate) async fn flush(&self, shared: &Shared) -> bool {
-        let (mut finished, queued) = self.0.read(|state| (state.finished, state.messages));
+        let (mut finished, queued) = self.state.read(|state| (state.finished, state.queues.len()));
         let target = finished + queued as u64;
         while finished < target {
-            let progress = self.0.wait_for(|state| Some(state.finished).filter(|now| *now > finished));
+            let progress = self.state.wait_for(|state| Some(state.finished).filter(|now| *now > finished));
             match shared.node.clock().timeout(shared.settings.stop_timeout, progress).await {
                 Some(now) => finished = now,
                 None => return false,
@@ -191,7 +202,7 @@ impl Outbox {
         true
     }
 
-    /// Like [`Outbox::flush`], but also waits for the messages that the handlers queue in turn.
+    /// Like [`Outbox::flush`], but also waits for the tells that the handlers queue in turn.
     pub(crate) async fn settle(&self, shared: &Shared) {
         for _ in 0..SETTLE_ROUNDS_MAX {
             if !self.flush(shared).await {

@@ -11,7 +11,9 @@ use tokio::sync::Notify;
 
 use crate::Error;
 use crate::builder::Settings;
+use crate::envelope::batch::{BATCH, INQUIRY};
 use crate::envelope::{self, REFRESH, ROUTED};
+use crate::inbox::Inbox;
 use crate::kind::Kind;
 use crate::member::Departure;
 use crate::metrics::Metrics;
@@ -42,6 +44,7 @@ pub(crate) struct Shared {
     pub(crate) shards: RwLock<BTreeMap<Slot, Arc<Shard>>>,
     /// The number of [`Awaited`] values.
     pub(crate) awaited: AtomicUsize,
+    pub(crate) inbox: Inbox,
     pub(crate) outbox: Outbox,
     pub(crate) metrics: Metrics,
     /// The number of shards so far whose actors were terminated without their stop hooks.
@@ -104,6 +107,8 @@ impl Shared {
     pub(crate) fn route(self: &Arc<Self>, request: RawRequest) {
         match &request.name()[..] {
             name if name == ROUTED.as_bytes() => self.route_to_shard(request),
+            name if name == BATCH.as_bytes() => Inbox::receive_batch(self, request),
+            name if name == INQUIRY.as_bytes() => Inbox::receive_inquiry(self, request),
             name if name == REFRESH.as_bytes() => {
                 let mut waiting = self.refresh_requests.lock();
                 let _canceled: Vec<_> = waiting.extract_if(.., |request| request.is_canceled()).collect();

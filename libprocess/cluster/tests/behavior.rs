@@ -615,7 +615,7 @@ fn bad_requests_and_settings_get_clear_errors() {
     }
     let refused =
         (0..100_000).find_map(|item| list.try_tell(&Do::Append(item)).err().map(|error| (item, error)));
-    assert_eq!(refused, Some((65_536, AskError::Overloaded)));
+    assert_eq!(refused, Some((16_384, AskError::Overloaded)));
 }
 
 #[test]
