@@ -11,7 +11,9 @@ mod engines;
 mod etcd;
 mod faults;
 mod fixture;
+mod metrics;
 #[cfg(unix)]
 mod processes;
+mod tells;
 #[cfg(unix)]
 mod zookeeper;
