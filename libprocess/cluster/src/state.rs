@@ -2,16 +2,54 @@
 //!
 //! A store has one row for each key. The row holds the token of the actor that has claimed it last, the serial
 //! number of that actor's last save, an opaque record, and the time of the key's next reminder.
+//!
+//! | Store | Cargo feature | For |
+//! |---|---|---|
+//! | `SqliteStore` | `sqlite`, a default | the processes of one machine |
+//! | `PostgresStore` | `postgres` | several machines |
+//! | [`SimulatedStore`] | | tests with faults |
+//!
+//! # Schema
+//!
+//! SQLite and PostgreSQL have the same two tables, which the first node creates. The database may have others.
+//!
+//! `libprocess_actors` has a unique index on `(kind, key)`, and an index on `(due, kind, key)` of the rows that have
+//! a reminder.
+//!
+//! | Column | Type | Content |
+//! |---|---|---|
+//! | `kind`, `key` | bytes | UTF-8, whatever the encoding of the database |
+//! | `token` | text | the [`FencingToken`] of the last claim |
+//! | `serial` | 64-bit integer | the number of the last save under that token, or 0 |
+//! | `due` | 64-bit integer | the time of the next reminder in milliseconds since the Unix epoch, or null |
+//! | `record` | bytes | the state and the reminders, or null before the first save |
+//!
+//! `libprocess_meta` has one row.
+//!
+//! | Column | Type | Content |
+//! |---|---|---|
+//! | `id` | text | the random ID of the database |
+//! | `version` | integer | the format of the tables, which is 1; a store rejects any other |
 
+#[cfg(feature = "postgres")]
+mod postgres;
 mod simulated;
+#[cfg(any(feature = "postgres", feature = "sqlite"))]
+mod sql;
+#[cfg(feature = "sqlite")]
+mod sqlite;
 
 use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use libprocess::Node;
+#[cfg(feature = "postgres")]
+pub use postgres::PostgresStore;
 use serde::{Deserialize, Serialize};
 pub use simulated::SimulatedStore;
+#[cfg(feature = "sqlite")]
+pub use sqlite::SqliteStore;
 
 use crate::FencingToken;
 
@@ -72,6 +110,17 @@ pub struct Write {
     pub action: Action,
 }
 
+impl Write {
+    /// A store answers any other write with [`Outcome::Fenced`], so that it cannot fail the rest of its commit.
+    fn is_within_limits(&self) -> bool {
+        let is_valid_action = match &self.action {
+            Action::Save { serial, record, .. } => *serial > 0 && record.len() <= RECORD_BYTES_MAX,
+            Action::Claim | Action::Remove => true,
+        };
+        is_valid_action && self.row.kind.len() <= NAME_BYTES_MAX && self.row.key.len() <= NAME_BYTES_MAX
+    }
+}
+
 /// What a [`Write`] does. Repeating a save or a removal is harmless.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Action {
@@ -94,6 +143,9 @@ pub enum Action {
 /// The limit on the size of a record.
 pub const RECORD_BYTES_MAX: usize = 16 << 20;
 
+/// The limit on the size of a kind's name and of a key. Both must fit into one entry of an index of PostgreSQL.
+const NAME_BYTES_MAX: usize = 1024;
+
 /// The result of a [`Write`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
@@ -101,7 +153,8 @@ pub enum Outcome {
     Claimed(Option<Bytes>),
     /// The row is saved or removed.
     Done,
-    /// Nothing has changed. A claim also returns the token that has prevented it.
+    /// Nothing has changed. A claim also returns the token that has prevented it. A write that exceeds a limit,
+    /// or that a constraint of the database refuses, ends this way without a token.
     Fenced(Option<FencingToken>),
 }
 
@@ -127,6 +180,30 @@ pub enum StateError {
     /// The address of the store is invalid.
     #[error("invalid address of the state store: {0}")]
     InvalidUrl(String),
+}
+
+/// Returns the store at `sqlite:PATH`, or at a `postgres://` or `postgresql://` URL. It connects when it is opened.
+///
+/// # Errors
+///
+/// Returns [`StateError::InvalidUrl`] if the URL is malformed, or the Cargo feature of its store is not enabled.
+pub fn from_url(url: &str) -> Result<Arc<dyn StateStore>, StateError> {
+    let invalid = |reason: &str| StateError::InvalidUrl(reason.to_owned());
+    let expected = || invalid("expected sqlite:PATH or postgres://USER@HOST:PORT/DATABASE");
+    let (scheme, _) = url.trim().split_once(':').ok_or_else(expected)?;
+    match scheme.to_ascii_lowercase().as_str() {
+        #[cfg(feature = "sqlite")]
+        "sqlite" => Ok(Arc::new(SqliteStore::from_url(url)?)),
+        #[cfg(not(feature = "sqlite"))]
+        "sqlite" => Err(invalid("enable the Cargo feature 'sqlite' of libprocess-cluster")),
+        #[cfg(feature = "postgres")]
+        "postgres" | "postgresql" => Ok(Arc::new(PostgresStore::new(url)?)),
+        #[cfg(not(feature = "postgres"))]
+        "postgres" | "postgresql" => {
+            Err(invalid("enable the Cargo feature 'postgres' of libprocess-cluster"))
+        }
+        _ => Err(expected()),
+    }
 }
 
 impl<S: StateStore + ?Sized> StateStore for Arc<S> {

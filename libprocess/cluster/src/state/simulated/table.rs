@@ -24,7 +24,11 @@ struct Row {
 }
 
 impl Table {
-    pub(super) fn apply(&mut self, Write { row: id, token, action }: Write) -> Outcome {
+    pub(super) fn apply(&mut self, write: Write) -> Outcome {
+        if !write.is_within_limits() {
+            return Outcome::Fenced(None);
+        }
+        let Write { row: id, token, action } = write;
         match (action, self.rows.entry(id)) {
             (Action::Claim, Entry::Vacant(entry)) => {
                 entry.insert(Row { token, serial: 0, record: None, due: None });
