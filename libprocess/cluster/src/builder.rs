@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use libprocess::Node;
 
+use crate::durable::Storage;
 use crate::placement::ShardId;
+use crate::state::{Sharing, StateStore};
 use crate::store::{LeaseStore, MemoryStore};
 use crate::view::Role;
 use crate::{Cluster, Error};
@@ -19,6 +21,7 @@ const LEASE_TTL_MAX: Duration = Duration::from_secs(3600);
 #[must_use = "a builder does nothing until you call `spawn`"]
 pub struct ClusterBuilder {
     store: Option<Arc<dyn LeaseStore>>,
+    state_store: Option<Arc<dyn StateStore>>,
     generation: Option<u32>,
     settings: Settings,
 }
@@ -43,12 +46,21 @@ impl ClusterBuilder {
             request_bytes_max: 1 << 20,
             generation: 0,
         };
-        Self { store: None, generation: None, settings }
+        Self { store: None, state_store: None, generation: None, settings }
     }
 
     /// Sets the store of the leases. By default the node has a [`MemoryStore`] of its own, and is the only member.
     pub fn store(mut self, store: impl LeaseStore) -> Self {
         self.store = Some(Arc::new(store));
+        self
+    }
+
+    /// Sets the database of the [durable actors](crate::Durable), which all members must share.
+    ///
+    /// Without a [lease store](Self::store), the default is the SQLite file `actors.sqlite` in the working directory.
+    /// The database is opened only if the node registers a durable kind.
+    pub fn state_store(mut self, store: impl StateStore) -> Self {
+        self.state_store = Some(Arc::new(store));
         self
     }
 
@@ -103,7 +115,7 @@ impl ClusterBuilder {
     ///
     /// Fails if a setting is out of range, if the node already belongs to a cluster, or if it is shutting down.
     pub fn spawn(self, node: &Node) -> Result<Cluster, Error> {
-        let Self { store, generation, settings } = self;
+        let Self { store, state_store, generation, settings } = self;
         if !(1..=SHARDS_MAX).contains(&settings.shards) {
             return Err(Error::InvalidSetting(format!(
                 "the number of shards must be from 1 to {SHARDS_MAX}"
@@ -115,8 +127,10 @@ impl ClusterBuilder {
             )));
         }
         let generation = generation.unwrap_or(u32::from(store.is_some()));
+        let storage =
+            Storage::new(state_store, if store.is_some() { Sharing::Members } else { Sharing::Alone });
         let store = store.unwrap_or_else(|| Arc::new(MemoryStore::new()));
-        Cluster::spawn(node, store, Settings { generation, ..settings })
+        Cluster::spawn(node, store, storage, Settings { generation, ..settings })
     }
 }
 

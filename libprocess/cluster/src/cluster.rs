@@ -10,6 +10,7 @@ use libprocess::keyed::KeyedBuilder;
 use libprocess::{Node, Process};
 
 use crate::builder::Settings;
+use crate::durable::Storage;
 use crate::envelope::NAME_BYTES_MAX;
 use crate::inbox::Inbox;
 use crate::kind::{Kind, TypedKind};
@@ -27,7 +28,7 @@ use crate::{Activation, Changes, ClusterBuilder, ClusterPid, Error, Keys, Member
 /// [leaves](Cluster::leave) or shuts down.
 #[derive(Clone)]
 #[doc(alias("ClusterSharding", "Silo"))]
-pub struct Cluster(Arc<Shared>);
+pub struct Cluster(pub(crate) Arc<Shared>);
 
 impl Cluster {
     /// Returns a builder with the default settings.
@@ -35,7 +36,12 @@ impl Cluster {
         ClusterBuilder::new()
     }
 
-    pub(crate) fn spawn(node: &Node, store: Arc<dyn LeaseStore>, settings: Settings) -> Result<Self, Error> {
+    pub(crate) fn spawn(
+        node: &Node,
+        store: Arc<dyn LeaseStore>,
+        storage: Storage,
+        settings: Settings,
+    ) -> Result<Self, Error> {
         let shared = Arc::new(Shared {
             node: node.clone(),
             settings,
@@ -50,6 +56,8 @@ impl Cluster {
             inbox: Inbox::new(node),
             outbox: Outbox::new(node),
             metrics: Default::default(),
+            storage,
+            watches: Default::default(),
             unclean_exits: Default::default(),
             terminated_shards: Default::default(),
             departure: Default::default(),
@@ -102,7 +110,7 @@ impl Cluster {
         create: impl Fn(Activation) -> P + Send + Sync + 'static,
         _configure: impl FnOnce(KeyedBuilder<String, P>) -> KeyedBuilder<String, P>,
     ) -> Result<Keys, Error> {
-        self.register(
+        self.add_kind(
             kind,
             Arc::new(TypedKind { idle_timeout: Some(idle_timeout), create: Arc::new(create) }),
         )
@@ -120,11 +128,11 @@ impl Cluster {
         create: impl Fn(Activation) -> P + Send + Sync + 'static,
     ) -> Result<ClusterPid, Error> {
         Ok(self
-            .register(name, Arc::new(TypedKind { idle_timeout: None, create: Arc::new(create) }))?
+            .add_kind(name, Arc::new(TypedKind { idle_timeout: None, create: Arc::new(create) }))?
             .get(name))
     }
 
-    fn register(&self, name: &str, kind: Arc<dyn Kind>) -> Result<Keys, Error> {
+    fn add_kind(&self, name: &str, kind: Arc<dyn Kind>) -> Result<Keys, Error> {
         let invalid = |reason: String| Err(Error::InvalidSetting(reason));
         let mut kinds = self.0.kinds.write();
         if self.0.phase.read(|phase| *phase != Phase::New) {

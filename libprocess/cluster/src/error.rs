@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 
 use libprocess::SpawnError;
 
+use crate::state::StateError;
 use crate::store::StoreError;
 
 /// The failure of an operation on a [`Cluster`](crate::Cluster). Asks fail with an
@@ -40,6 +41,9 @@ pub enum Error {
     /// The lease store has failed.
     #[error(transparent)]
     Store(#[from] StoreError),
+    /// The database of the durable actors cannot be opened.
+    #[error(transparent)]
+    State(#[from] StateError),
     /// The node has left, but not all of its actors have completed `on_stop`, or a queued message was not delivered.
     #[error("the node has left the cluster, but {0}")]
     UncleanLeave(String),

@@ -40,7 +40,7 @@ struct Origin {
 #[doc(alias("EntityRef", "GrainReference"))]
 pub struct ClusterPid {
     origin: Arc<Origin>,
-    id: KeyId,
+    pub(crate) id: KeyId,
     timeout: Duration,
     /// Applies another rule than the default for a caller that goes away.
     if_gone: Option<fn(&RemotePid) -> RemotePid>,

@@ -15,6 +15,7 @@ use crate::shared::Shared;
 use crate::{ClusterPid, FencingToken, Keys};
 
 /// One life of a key's actor, from its start to its stop.
+#[derive(Clone)]
 pub struct Activation {
     key: String,
     token: FencingToken,

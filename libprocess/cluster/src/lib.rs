@@ -51,6 +51,7 @@
 
 mod builder;
 mod cluster;
+mod durable;
 mod envelope;
 mod error;
 pub mod guide;
@@ -69,12 +70,26 @@ mod signal;
 pub mod state;
 pub mod store;
 mod token;
+mod typed;
 mod view;
+mod watch;
 
 pub use builder::ClusterBuilder;
 pub use cluster::Cluster;
+pub use durable::{Durable, Turn};
 pub use error::Error;
 pub use handle::{ClusterPid, Keys};
 pub use kind::Activation;
 pub use membership::{Change, Changes, Member};
 pub use token::{FencingToken, ParseTokenError};
+pub use typed::{Handles, Kind, TypedKeys, TypedPid};
+pub use watch::{Update, Watch};
+
+/// What the expansion of [`kind!`] uses.
+#[doc(hidden)]
+pub mod __private {
+    pub use libprocess::Context;
+    pub use libprocess::remote::Request;
+
+    pub use crate::typed::Visitor;
+}

@@ -31,6 +31,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 }
 
 async fn run_terms(shared: &Arc<Shared>) -> Result<(), Error> {
+    crate::durable::open(shared).await?;
     let (clock, ttl) = (shared.node.clock(), shared.settings.lease_ttl);
     let join_deadline = clock.now() + ttl;
     let mut lost: Option<Arc<Term>> = None;

@@ -74,6 +74,11 @@ metrics! {
         tells: "Tells that this node has queued.",
         tells_refused: "Tells that this node has not queued, because a queue was full.",
         tells_failed: "Queued tells that have failed, or whose outcome is unknown.",
+        saves: "Changes that durable actors have saved.",
+        saves_failed: "Durable actors that have ended because they could not save.",
+        reminders_fired: "Reminders whose handlers have finished.",
+        reminders_postponed: "Reminders that were put off because their request is unknown or its handler panics.",
+        reminder_scans_failed: "Reads of the due reminders from the state store that have failed.",
     }
     flags {
         lease_valid: "1 while this node has a valid lease, and otherwise 0.",

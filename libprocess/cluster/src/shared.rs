@@ -11,6 +11,7 @@ use tokio::sync::Notify;
 
 use crate::Error;
 use crate::builder::Settings;
+use crate::durable::Storage;
 use crate::envelope::batch::{BATCH, INQUIRY};
 use crate::envelope::{self, REFRESH, ROUTED};
 use crate::inbox::Inbox;
@@ -24,6 +25,7 @@ use crate::shard::Shard;
 use crate::signal::Signal;
 use crate::store::LeaseStore;
 use crate::view::Holding;
+use crate::watch::{self, Feeds, Watches};
 
 /// The id under which a node receives the requests of its cluster.
 pub(crate) const ROUTER_ID: &str = "__cluster__";
@@ -34,7 +36,6 @@ pub(crate) struct Shared {
     pub(crate) store: Arc<dyn LeaseStore>,
     pub(crate) kinds: RwLock<BTreeMap<String, Arc<dyn Kind>>>,
     /// The ID of the database of the durable actors, on which all members that have one must agree.
-    #[allow(dead_code)]
     pub(crate) state_store_id: std::sync::OnceLock<String>,
     /// The epoch that this node needs before it issues more tokens.
     pub(crate) least_epoch: std::sync::atomic::AtomicU32,
@@ -47,6 +48,8 @@ pub(crate) struct Shared {
     pub(crate) inbox: Inbox,
     pub(crate) outbox: Outbox,
     pub(crate) metrics: Metrics,
+    pub(crate) storage: Storage,
+    pub(crate) watches: Watches,
     /// The number of shards so far whose actors were terminated without their stop hooks.
     pub(crate) terminated_shards: AtomicU64,
     /// The number of actors so far that have exited without completing their stop hooks.
@@ -109,6 +112,8 @@ impl Shared {
             name if name == ROUTED.as_bytes() => self.route_to_shard(request),
             name if name == BATCH.as_bytes() => Inbox::receive_batch(self, request),
             name if name == INQUIRY.as_bytes() => Inbox::receive_inquiry(self, request),
+            name if name == watch::OPEN.as_bytes() => Feeds::open(self, request),
+            name if name == watch::POLL.as_bytes() => Feeds::poll(self, request),
             name if name == REFRESH.as_bytes() => {
                 let mut waiting = self.refresh_requests.lock();
                 let _canceled: Vec<_> = waiting.extract_if(.., |request| request.is_canceled()).collect();
@@ -220,6 +225,7 @@ impl Shared {
         // The functions that create actors may hold handles.
         let _kinds = std::mem::take(&mut *self.kinds.write());
         self.routes.update(Routes::close);
+        self.storage.close();
         self.phase.update(|phase| {
             if !phase.has_ended() {
                 *phase = Phase::Ended(outcome);

@@ -1,0 +1,192 @@
+//! What is stored for a key. This module has no clock or I/O.
+//!
+//! A record of format 1 has two lines of JSON: a [`Header`], and the state.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+use crate::state::RECORD_BYTES_MAX;
+use crate::watch::Snapshot;
+
+const FORMAT: u32 = 1;
+const REMINDERS_MAX: usize = 1000;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Record {
+    header: Header,
+    state: Bytes,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Header {
+    format: u32,
+    /// The version of the state's type.
+    version: u32,
+    /// The number of changes of the state so far.
+    revision: u64,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    reminders: BTreeMap<String, Reminder>,
+}
+
+/// Times are in milliseconds.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Reminder {
+    /// Since the Unix epoch.
+    pub(super) due: i64,
+    /// It is positive.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) period: Option<i64>,
+    /// The name of the request.
+    pub(super) request: String,
+    /// Its JSON.
+    pub(super) payload: String,
+}
+
+/// Sets or cancels the reminder with a name.
+pub(super) type Edit = (String, Option<Reminder>);
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum RecordError {
+    #[error("the stored record is damaged: {0}")]
+    Damaged(#[from] serde_json::Error),
+    #[error("the stored record has format {0}, which needs a later release of libprocess-cluster")]
+    Format(u32),
+    #[error("the state and the reminders have {0} bytes, which exceeds the limit of {RECORD_BYTES_MAX}")]
+    TooLarge(usize),
+    #[error("a key may have at most {REMINDERS_MAX} reminders")]
+    TooManyReminders,
+}
+
+impl Reminder {
+    /// Returns what remains after it has fired at `now`. Periods that have passed meanwhile are skipped.
+    pub(super) fn after_firing(&self, now: i64) -> Option<Self> {
+        let period = self.period?.max(1);
+        let late = now.saturating_sub(self.due).max(0);
+        let due = self.due.saturating_add(late - late % period).saturating_add(period);
+        Some(Self { due, ..self.clone() })
+    }
+}
+
+impl Record {
+    pub(super) fn new(version: u32, state: Bytes) -> Self {
+        Self { header: Header { format: FORMAT, version, revision: 0, reminders: BTreeMap::new() }, state }
+    }
+
+    pub(super) fn decode(mut bytes: Bytes) -> Result<Self, RecordError> {
+        let line = bytes.iter().position(|byte| *byte == b'\n').map_or(bytes.len(), |end| end + 1);
+        let header: Header = serde_json::from_slice(&bytes.split_to(line))?;
+        if header.format != FORMAT {
+            return Err(RecordError::Format(header.format));
+        }
+        Ok(Self { header, state: bytes })
+    }
+
+    pub(super) fn encode(&self) -> Result<Bytes, RecordError> {
+        if self.header.reminders.len() > REMINDERS_MAX {
+            return Err(RecordError::TooManyReminders);
+        }
+        let mut bytes = Vec::with_capacity(self.state.len() + 64);
+        serde_json::to_writer(&mut bytes, &self.header)?;
+        bytes.push(b'\n');
+        bytes.extend_from_slice(&self.state);
+        if bytes.len() > RECORD_BYTES_MAX {
+            return Err(RecordError::TooLarge(bytes.len()));
+        }
+        Ok(bytes.into())
+    }
+
+    /// Replaces the JSON by another of the same state.
+    pub(super) fn restate(&mut self, version: u32, state: Bytes) {
+        self.header.version = version;
+        self.state = state;
+    }
+
+    pub(super) fn state(&self) -> &Bytes {
+        &self.state
+    }
+
+    pub(super) fn snapshot(&self) -> Snapshot {
+        Snapshot { revision: self.header.revision, version: self.header.version, state: self.state.clone() }
+    }
+
+    /// Returns the record after a turn, or `None` if that has changed nothing.
+    pub(super) fn after(&self, state: Bytes, edits: Vec<Edit>) -> Option<Self> {
+        let is_same_state = state == self.state;
+        if is_same_state && edits.is_empty() {
+            return None;
+        }
+        let mut header = self.header.clone();
+        header.revision = header.revision.saturating_add(u64::from(!is_same_state));
+        for (name, reminder) in edits {
+            match reminder {
+                Some(reminder) => header.reminders.insert(name, reminder),
+                None => header.reminders.remove(&name),
+            };
+        }
+        (header != self.header).then_some(Self { header, state })
+    }
+
+    pub(super) fn next_due(&self) -> Option<i64> {
+        self.header.reminders.values().map(|reminder| reminder.due).min()
+    }
+
+    /// Returns the names of the reminders that are due, oldest first.
+    pub(super) fn due(&self, now: i64) -> Vec<String> {
+        let mut due: Vec<_> = self.header.reminders.iter().filter(|(_, it)| it.due <= now).collect();
+        due.sort_by_key(|(_, reminder)| reminder.due);
+        due.into_iter().map(|(name, _)| name.clone()).collect()
+    }
+
+    pub(super) fn reminder(&self, name: &str) -> Option<&Reminder> {
+        self.header.reminders.get(name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn reminder(due: i64, period: Option<i64>) -> Reminder {
+        Reminder { due, period, request: "Close".to_owned(), payload: "null".to_owned() }
+    }
+
+    #[test]
+    fn format_1_is_read_and_written() {
+        let stored = concat!(
+            r#"{"format":1,"version":2,"revision":1,"reminders":{"a":{"due":9,"period":5,"request":"Close","#,
+            r#""payload":"null"},"b":{"due":7,"request":"Close","payload":"null"}}}"#,
+            "\n[1]"
+        );
+        let edits = vec![("a".into(), Some(reminder(9, Some(5)))), ("b".into(), Some(reminder(7, None)))];
+        let record = Record::new(2, "[]".into()).after("[1]".into(), edits).unwrap();
+        assert_eq!(record.encode().unwrap(), stored);
+        assert_eq!(Record::decode(stored.into()).unwrap(), record);
+        assert_eq!((record.next_due(), record.due(9)), (Some(7), vec!["b".to_owned(), "a".to_owned()]));
+    }
+
+    #[test]
+    fn damaged_record_and_later_format_are_refused() {
+        assert!(matches!(Record::decode("".into()), Err(RecordError::Damaged(_))));
+        let later = "{\"format\":2,\"version\":1,\"revision\":0}\n1";
+        assert!(matches!(Record::decode(later.into()), Err(RecordError::Format(2))));
+    }
+
+    #[test]
+    fn only_a_change_of_the_state_counts_as_a_revision() {
+        let record = Record::new(1, "0".into());
+        assert_eq!(record.after("0".into(), vec![("absent".into(), None)]), None);
+        let reminded = record.after("0".into(), vec![("a".into(), Some(reminder(1, None)))]).unwrap();
+        assert_eq!(reminded.snapshot().revision, 0);
+        assert_eq!(reminded.after("1".into(), Vec::new()).unwrap().snapshot().revision, 1);
+    }
+
+    #[test]
+    fn periodic_reminder_keeps_its_phase_and_skips_what_has_passed() {
+        let next = |now| reminder(100, Some(10)).after_firing(now).map(|it| it.due);
+        assert_eq!([100, 109, 110, 1005].map(next), [110, 110, 120, 1010].map(Some));
+        assert_eq!(reminder(100, None).after_firing(100), None);
+        assert_eq!(reminder(100, Some(i64::MAX)).after_firing(100).map(|it| it.due), Some(i64::MAX));
+    }
+}
