@@ -5,6 +5,7 @@ mod behavior;
 mod certificates;
 #[cfg(unix)]
 mod contract;
+mod durable;
 #[cfg(unix)]
 mod engines;
 #[cfg(unix)]
