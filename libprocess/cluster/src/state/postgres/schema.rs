@@ -48,7 +48,9 @@ pub(super) async fn create_if_missing(client: &Client) -> Result<(), Error> {
 pub(super) async fn read_id(client: &Client, address: &Address) -> Result<String, StateError> {
     let reading = async {
         let rows = client.query_typed("SELECT id, version::bigint FROM libprocess_meta", &[]).await?;
-        rows.iter().map(|row| Ok(Meta { id: row.try_get(0)?, version: row.try_get(1)? })).collect()
+        rows.iter()
+            .map(|row| Ok(Meta { id: row.try_get(0)?, version: row.try_get(1)? }))
+            .collect::<Result<Vec<_>, tokio_postgres::Error>>()
     };
     Meta::check(address, reading.await.map_err(|error| classify(address, &error))?)
 }
