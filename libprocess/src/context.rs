@@ -29,7 +29,7 @@ use async_handler::QueuedHandler;
 pub use async_handler::{AsyncHandler, AsyncMessageHandler};
 pub use monitor::Monitor;
 use monitor::Monitored;
-pub(crate) use replies::PendingReply;
+use replies::PendingReply;
 #[cfg(feature = "remote")]
 pub(crate) use requests::{NamedRequest, RequestHandler, RequestRefusal};
 pub use task_set::TaskHandle;

@@ -65,26 +65,30 @@
 //!
 //! The error of such an ask names the cause of the last failure, and says that the handler has not run.
 
+mod groups;
+
 use std::collections::HashMap;
 use std::fmt;
 use std::hash::Hash;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+#[doc(hidden)]
+pub use groups::{Group, Groups};
 use parking_lot::Mutex;
 
 use crate::address::{Mailbox, waits};
 use crate::bounded::{Bound, Capacity};
 use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, ChildSpec, Shutdown};
-use crate::workers::{AnyManaged, Factory, Lifetime, Managed, Settings, WorkQueue};
+use crate::workers::{AnyManaged, Factory, Lifetime, Managed, QueueGroup, Settings, WorkQueue};
 use crate::{Address, Context, Exit, Future, Node, Process};
 
 /// Half of the remote requests that a node takes, so that one key cannot use them all.
 const QUEUED_MAX: usize = 1 << 15;
 
 type Create<K, P> = Box<dyn Fn(&K) -> P + Send + Sync>;
-type OnUncleanExit<K> = Box<dyn Fn(&K, &Exit) + Send + Sync>;
+type OnUncleanExit<K> = Arc<dyn Fn(&K, &Exit) + Send + Sync>;
 
 /// The bounds on a key. `Debug` names the key in errors and logs.
 pub trait Key: Clone + Eq + Hash + fmt::Debug + Send + Sync + 'static {}
@@ -102,6 +106,7 @@ struct Inner<K, P> {
     create: Create<K, P>,
     on_started: Option<fn(&mut Context<P>)>,
     on_unclean_exit: Option<OnUncleanExit<K>>,
+    group: Option<Arc<QueueGroup<P>>>,
     /// A queue exists while it has a message, an actor or a handle.
     queues: Mutex<HashMap<K, Weak<WorkQueue<P>>>>,
 }
@@ -236,10 +241,18 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
         self
     }
 
-    /// Sets a hook for each actor that has started and then exits without completing [`on_stop`](Process::on_stop), so
+    /// Adds a hook for each actor that has started and then exits without completing [`on_stop`](Process::on_stop), so
     /// that its unsaved state is lost. It runs before the successor starts, and must return quickly.
+    ///
+    /// The hook that was added last runs first.
     pub fn on_unclean_exit(mut self, hook: impl Fn(&K, &Exit) + Send + Sync + 'static) -> Self {
-        self.on_unclean_exit = Some(Box::new(hook));
+        let earlier = self.on_unclean_exit.take();
+        self.on_unclean_exit = Some(Arc::new(move |key, exit| {
+            hook(key, exit);
+            if let Some(earlier) = &earlier {
+                earlier(key, exit);
+            }
+        }));
         self
     }
 
@@ -280,6 +293,7 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
             create: self.create,
             on_started: self.on_started,
             on_unclean_exit: self.on_unclean_exit,
+            group: None,
             queues: Mutex::default(),
         }))
     }
@@ -298,6 +312,10 @@ impl<K: Key, P: Process> Factory<P> for KeyFactory<K, P> {
 
     fn key(&self) -> Option<String> {
         Some(format!("{:?}", self.key))
+    }
+
+    fn group(&self) -> Option<&QueueGroup<P>> {
+        self.keyed.group.as_deref()
     }
 
     fn create(&self) -> P {

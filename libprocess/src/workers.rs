@@ -5,6 +5,7 @@
 //! message that it was handling. A pool is one queue with several workers. Each key of a keyed actor is a queue with
 //! one worker. A manager actor creates the workers of any number of queues, and stops them when it is shut down.
 
+mod group;
 mod managed;
 mod manager;
 mod pacer;
@@ -22,6 +23,7 @@ use crate::runtime::BlockingThreads;
 use crate::supervision::{Backoff, Shutdown};
 use crate::{Context, Exit};
 
+pub(crate) use group::QueueGroup;
 pub(crate) use managed::Managed;
 pub(crate) use queue::WorkQueue;
 pub(crate) use registry::{AnyManaged, Managers};
@@ -89,6 +91,9 @@ pub(crate) trait Factory<P>: Send + Sync {
     /// Returns the name of the queue, for errors and logs.
     fn name(&self) -> String;
     fn key(&self) -> Option<String> {
+        None
+    }
+    fn group(&self) -> Option<&QueueGroup<P>> {
         None
     }
     fn create(&self) -> P;

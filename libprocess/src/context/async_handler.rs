@@ -127,6 +127,17 @@ impl<P: Process> Context<P> {
         }));
     }
 
+    /// Drops `guard` when the async handlers that are queued now have returned.
+    #[cfg(feature = "remote")]
+    pub(crate) fn drop_after_async_handlers(&mut self, guard: impl Send + 'static) {
+        if self.extra.as_ref().is_some_and(|extra| !extra.handlers.queued.is_empty()) {
+            self.queue_boxed(Box::new(move |_| {
+                drop(guard);
+                Box::pin(std::future::ready(Ok(())))
+            }));
+        }
+    }
+
     fn queue_boxed(&mut self, mut handler: QueuedHandler<P>) {
         if let Some(origin) = trace::handler_origin() {
             handler = Box::new(move |body| origin.carry(handler(body)));

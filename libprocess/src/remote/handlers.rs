@@ -4,7 +4,7 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::Request;
-use super::ask::server::IncomingRequest;
+use super::ask::server::{IncomingRequest, Replies};
 use crate::context::RequestHandler;
 use crate::{AsyncMessageHandler, Context, Future, Process, Promise};
 
@@ -26,7 +26,7 @@ impl<P: Process> Context<P> {
     /// Like [`Context::install_request`], for an [async handler](AsyncMessageHandler). Once it has started, it
     /// finishes even if its caller goes away, unless you [say otherwise](Request::CANCEL_ON_DROP).
     pub fn install_request_async<Q: Request>(&mut self, handler: impl AsyncMessageHandler<P, Q, Q::Reply>) {
-        self.install_request_future(move |_, cx, request: Q| {
+        self.install_responder(Replies::InTurn, move |_, cx, request: Q| {
             let (promise, reply) = Promise::pair();
             cx.queue_async_with(Some(promise), handler.clone(), (request,));
             reply
@@ -40,11 +40,18 @@ impl<P: Process> Context<P> {
         &mut self,
         handler: impl Fn(&mut P, &mut Context<P>, Q) -> Future<Q::Reply> + Send + Sync + 'static,
     ) {
+        self.install_responder(Replies::AnyTime, handler);
+    }
+
+    fn install_responder<Q: Request>(
+        &mut self,
+        replies: Replies,
+        handler: impl Fn(&mut P, &mut Context<P>, Q) -> Future<Q::Reply> + Send + Sync + 'static,
+    ) {
         let respond: RequestHandler<P> = Arc::new(move |process, cx, incoming| {
             let incoming: Box<dyn Any> = incoming;
-            let mut incoming = incoming.downcast::<IncomingRequest>().expect("there is one kind of request");
-            incoming.pending = Some(cx.pending_reply(Some(incoming.reply.downgrade())));
-            incoming.respond(|request: Q| handler(process, cx, request));
+            let incoming = incoming.downcast::<IncomingRequest>().expect("there is one kind of request");
+            incoming.respond(cx, replies, |cx, request: Q| handler(process, cx, request));
         });
         self.set_request_handler(Q::NAME, respond);
     }

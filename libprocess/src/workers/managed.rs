@@ -1,7 +1,7 @@
 //! The state that a manager shares with its queues and their handles.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 
 use libprocess_stout::Time;
@@ -26,6 +26,8 @@ pub(crate) struct Managed<P> {
     pub(super) is_closed: AtomicBool,
     /// Whether the phase is [`Phase::Restarting`].
     pub(super) is_restarting: AtomicBool,
+    /// The number of stops that wait for their turn, beyond those that the next turns will take.
+    pub(super) stops_behind: AtomicUsize,
     pub(super) state: Mutex<State<P>>,
 }
 
@@ -41,8 +43,8 @@ pub(super) struct State<P> {
     pub(super) queues: BTreeMap<u64, Arc<WorkQueue<P>>>,
     /// The counter for the keys of `queues` and `idle`.
     numbers: u64,
-    /// The identities of the workers that have been spawned and have not exited.
-    pub(super) identities: BTreeSet<usize>,
+    /// The identities of the workers that have been spawned and have not exited, with the ids of their groups.
+    pub(super) identities: BTreeMap<usize, Option<u64>>,
     /// The number of workers that exist.
     pub(super) workers: usize,
     /// If their number is limited, the queues whose worker is idle, least recently used first.
@@ -91,7 +93,7 @@ impl<P: Process> Managed<P> {
             must_stay_closed: false,
             queues: BTreeMap::new(),
             numbers: 0,
-            identities: BTreeSet::new(),
+            identities: BTreeMap::new(),
             workers: 0,
             idle: BTreeMap::new(),
             needs_idle: false,
@@ -106,6 +108,7 @@ impl<P: Process> Managed<P> {
             mailbox: RwLock::new(None),
             is_closed: AtomicBool::new(false),
             is_restarting: AtomicBool::new(false),
+            stops_behind: AtomicUsize::new(0),
             state: Mutex::new(state),
         });
         node.managers().add(node, Arc::downgrade(&managed) as _);
@@ -216,6 +219,9 @@ impl<P: Process> Managed<P> {
         }
         state.numbers += 1;
         let number = state.numbers;
+        if queue.factory.group().is_some_and(|group| !group.register(number, queue)) {
+            return None;
+        }
         state.queues.insert(number, Arc::clone(queue));
         Some(Registration { managed: Arc::clone(self), number })
     }
@@ -294,7 +300,15 @@ impl<P: Process> Managed<P> {
     }
 
     pub(crate) fn has_worker(&self, identity: usize) -> bool {
-        self.state.lock().identities.contains(&identity)
+        self.state.lock().identities.contains_key(&identity)
+    }
+
+    pub(crate) fn group_of_worker(&self, identity: usize) -> Option<u64> {
+        *self.state.lock().identities.get(&identity)?
+    }
+
+    pub(crate) fn is_behind_with_stops(&self) -> bool {
+        self.stops_behind.load(Ordering::Relaxed) > 0
     }
 
     /// Terminates the manager, which terminates its workers.
@@ -336,9 +350,12 @@ impl<P: Process> AnyManaged for Managed<P> {
 impl<P: Process> Drop for Registration<P> {
     fn drop(&mut self) {
         let mut state = self.managed.state.lock();
-        let _queue = state.queues.remove(&self.number);
+        let queue = state.queues.remove(&self.number);
         let is_drained = state.phase == Phase::Draining && state.queues.is_empty();
         drop(state);
+        if let Some(group) = queue.as_ref().and_then(|queue| queue.factory.group()) {
+            group.unregister(self.number);
+        }
         if is_drained {
             self.managed.notify(Manager::advance);
         }

@@ -30,7 +30,7 @@ pub(crate) struct Manager<P> {
     /// The slots that wait for another worker to make room, or for the next instance of the manager.
     waiting: VecDeque<(Arc<WorkQueue<P>>, Start<P>)>,
     /// The slots in a backoff, by the number of their timer.
-    delayed: BTreeMap<u64, Retry<P>>,
+    delayed: BTreeMap<u64, (Arc<WorkQueue<P>>, Retry<P>)>,
     timers: u64,
     stops: Pacer<StopRequest<P>>,
 }
@@ -53,10 +53,11 @@ impl<P: Process> Manager<P> {
         }
         let number = self.timers;
         self.timers += 1;
-        self.delayed.insert(number, Box::new(|manager, cx| manager.start(cx, slot)));
+        let queue = Arc::clone(slot.queue());
+ self.delayed.insert(number, (queue, Box::new(|manager, cx| manager.start(cx, slot))));
         let wait = if self.managed.is_closed() { wait.min(SHUTDOWN_BACKOFF_MAX) } else { wait };
         cx.spawn_timer(wait, move |manager, cx| {
-            if let Some(retry) = manager.delayed.remove(&number) {
+            if let Some((_, retry)) = manager.delayed.remove(&number) {
                 retry(manager, cx);
             }
         });
@@ -80,6 +81,12 @@ impl<P: Process> Manager<P> {
         {
             start(cx);
         }
+    }
+
+    /// Gives up the slots of keys that wait for room or in a backoff, and have no message left.
+    pub(super) fn drop_unneeded_starts(&mut self, _cx: &mut Context<Self>) {
+        self.waiting.retain(|(queue, _)| queue.len() > 0);
+        self.delayed.retain(|_, (queue, _)| queue.len() > 0);
     }
 
     pub(super) fn stop(&mut self, cx: &mut Context<Self>, request: StopRequest<P>) {
@@ -112,6 +119,7 @@ impl<P: Process> Manager<P> {
         while let Some(request) = self.stops.next() {
             request.grant(Turn::new(cx));
         }
+        self.managed.stops_behind.store(self.stops.behind(), Ordering::Relaxed);
         self.terminate_if_drained(cx);
     }
 
@@ -265,7 +273,7 @@ impl<P: Process> Process for Manager<P> {
         if before == Phase::Running {
             self.managed.queues().iter().for_each(WorkQueue::wake_all);
             self.limit_shutdown(cx);
-            std::mem::take(&mut self.delayed).into_values().for_each(|retry| retry(self, cx));
+            std::mem::take(&mut self.delayed).into_values().for_each(|(_, retry)| retry(self, cx));
         }
         self.advance(cx);
     }
@@ -279,6 +287,7 @@ impl<P: Process> Process for Manager<P> {
         if self.managed.shutdown_failure().is_some() {
             cx.shared().note_lost_work();
         }
+        self.managed.stops_behind.store(0, Ordering::Relaxed);
         self.workers().iter().for_each(Pid::terminate);
     }
 }

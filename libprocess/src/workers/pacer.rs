@@ -39,6 +39,11 @@ impl<T> Pacer<T> {
         self.waiting.len() + self.running
     }
 
+    /// Returns how many stops wait beyond those that the running ones can make room for.
+    pub(super) fn behind(&self) -> usize {
+        self.waiting.len().saturating_sub(WINDOW_INITIAL.max(self.running * GROWTH))
+    }
+
     pub(super) fn last_waiting(&self) -> Option<&T> {
         self.waiting.back()
     }

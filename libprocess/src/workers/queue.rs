@@ -3,6 +3,7 @@
 //! The mailbox of a busy worker holds one token. The token takes the next message and queues another token behind
 //! it, which the worker reaches when the handler has finished. A worker whose token finds no message is idle.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -12,7 +13,7 @@ use tracing::warn;
 use super::managed::Phase;
 use super::roster::{Activity, Roster};
 use super::slot::Slot;
-use super::{Factory, Lifetime, Managed};
+use super::{Factory, Lifetime, Managed, QueueGroup};
 use crate::address::Ticket;
 use crate::bounded::{Backlog, Capacity, Consumers, Entry, Lost, Permit, Permits, Sink};
 use crate::pid::{Pushed, RunningStart, push_waking};
@@ -26,6 +27,8 @@ pub(crate) struct WorkQueue<P> {
     pub(super) managed: Arc<Managed<P>>,
     pub(super) factory: Box<dyn Factory<P>>,
     permits: Option<Permits>,
+    /// Whether its group has found it stuck, or has been closed.
+    pub(super) is_given_up: AtomicBool,
     /// If both are locked, this is locked before the state of `managed`.
     pub(super) state: Mutex<State<P>>,
 }
@@ -33,6 +36,8 @@ pub(crate) struct WorkQueue<P> {
 pub(super) struct State<P> {
     pub(super) backlog: Backlog<P>,
     pub(super) roster: Roster<Pid<P>>,
+    /// The number of messages that workers have taken.
+    pub(super) taken: u64,
     /// The asks without a timeout that have had to wait for a place.
     overflow: Vec<Weak<Ticket>>,
     /// The idle timer, for a queue with one worker.
@@ -63,6 +68,7 @@ impl<P: Process> WorkQueue<P> {
         let state = Mutex::new(State {
             backlog: Backlog::new(bound),
             roster,
+            taken: 0,
             overflow: Vec::new(),
             idle_check: None,
             start: None,
@@ -72,7 +78,14 @@ impl<P: Process> WorkQueue<P> {
             has_refused: false,
         });
         let permits = bound.and_then(Permits::new);
-        Arc::new_cyclic(|own| Self { own: Weak::clone(own), managed, factory, permits, state })
+        Arc::new_cyclic(|own| Self {
+            own: Weak::clone(own),
+            managed,
+            factory,
+            permits,
+            is_given_up: AtomicBool::new(false),
+            state,
+        })
     }
 
     /// Returns the number of queued messages.
@@ -83,6 +96,13 @@ impl<P: Process> WorkQueue<P> {
     /// Returns the number of those that have not been withdrawn.
     pub(super) fn awaited(&self) -> usize {
         self.state.lock().backlog.awaited()
+    }
+
+    /// Returns whether new messages are rejected, and the workers stop after the queued ones.
+    pub(super) fn is_closing(&self) -> bool {
+        let is_closed_by =
+            |group: &QueueGroup<P>| group.is_closed() || self.is_given_up.load(Ordering::Acquire);
+        self.managed.is_closed() || self.factory.group().is_some_and(is_closed_by)
     }
 
     /// Starts a worker in each vacant slot.
@@ -181,11 +201,12 @@ impl<P: Process> WorkQueue<P> {
         let is_closed = self.managed.is_closed();
         let step = if state.roster.activity(slot) == Some(Activity::Stopping) {
             Step::Wait
-        } else if self.managed.is_restarting() || is_closed && state.backlog.is_empty() {
+        } else if self.managed.is_restarting() || state.backlog.is_empty() && self.is_closing() {
             self.set_activity(&mut state, slot, Activity::Stopping);
             Step::Stop
         } else if let Some(entry) = state.backlog.pop() {
             self.unlist(&mut state);
+            state.taken += 1;
             state.roster.note_job(slot);
             state.is_awaited_by_stop &= !state.backlog.is_empty();
             Step::Run(entry)
@@ -300,7 +321,7 @@ impl<P: Process> WorkQueue<P> {
     /// Returns the message if no worker will ever take it.
     fn enqueue(self: &Arc<Self>, entry: Entry<P>) -> Result<Enqueued<P>, Entry<P>> {
         let mut state = self.state.lock();
-        if self.managed.is_closed() {
+        if self.is_closing() {
             return Err(entry);
         }
         let slots = self.reserve_slots(&mut state);
@@ -351,7 +372,7 @@ impl<P: Process> Capacity for WorkQueue<P> {
             self.managed.note_rejected();
             return true;
         }
-        self.managed.has_ended() || self.managed.is_restart_awaiting_caller()
+        self.is_closing() || self.managed.has_ended() || self.managed.is_restart_awaiting_caller()
     }
 
     fn count_refusal(&self) {

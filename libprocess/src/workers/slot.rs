@@ -68,7 +68,8 @@ impl<P: Process> Slot<P> {
         }
         let cell = cx.node().spawn_generated(process, |cell: &ProcessCell<P>| {
             supervise(&(Arc::clone(cell) as _), self.supervision(cx));
-            managed.state.lock().identities.insert(cell.identity());
+            let group = self.queue.factory.group().map(|group| group.id);
+ managed.state.lock().identities.insert(cell.identity(), group);
             self.queue.state.lock().roster.occupy(self.index, Pid { shared: Arc::clone(cell) });
             Arc::clone(cell)
         });
@@ -111,7 +112,11 @@ impl<P: Process> Slot<P> {
             self.queue.state.lock().failed_workers += 1;
             managed.node.note_abandoned_work();
         }
-        let is_loss = (unclean.is_some() || worker.shared.has_lost_work()) && managed.is_shutting_down();
+        let has_lost_work = unclean.is_some() || worker.shared.has_lost_work();
+        if has_lost_work && let Some(group) = self.queue.factory.group() {
+            group.note_loss();
+        }
+        let is_loss = has_lost_work && managed.is_shutting_down();
         let mut state = managed.state.lock();
         state.workers -= 1;
         state.identities.remove(&worker.shared.identity());

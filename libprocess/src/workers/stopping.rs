@@ -61,7 +61,7 @@ impl<P: Process> StopRequest<P> {
     /// Lets a worker that must wait for its turn take messages again, because the running stops may wait for it.
     pub(super) fn resume_until_turn(&self) {
         let (queue, slot) = (Arc::clone(&self.queue), self.slot);
-        if self.cause != Cause::Requested || queue.managed.is_closed() || queue.managed.is_restarting() {
+        if self.cause != Cause::Requested || queue.is_closing() || queue.managed.is_restarting() {
             return;
         }
         let resume = move |body: &mut Body<P>| {

@@ -39,6 +39,9 @@ pub struct RawRequest(pub(super) IncomingRequest);
 
 /// A condition for a [forwarded](RawRequest::forward) request. It is dropped when the request has been rejected or
 /// its handler has finished, so it can also count the requests in flight.
+///
+/// If the handler [defers its reply](crate::Context::install_request_future), it is kept while the caller waits for
+/// that, unless the actor [replies when it stops](Process::REPLIES_WHEN_STOPPING).
 pub trait Admission: Send + 'static {
     /// Called on the actor, immediately before the handler.
     ///
@@ -177,7 +180,9 @@ impl RawRequest {
     /// [`AskError::StartFailed`] for an actor that could not start, and otherwise [`AskError::ShuttingDown`]. A request
     /// that expires or is canceled frees its place at once.
     pub fn forward<P: Process>(mut self, to: &impl Address<P>, admission: impl Admission) {
-        self.0.admission = Some(Box::new(admission));
+        if let Some(routed) = &mut self.0.routed {
+ routed.admission = Some(Box::new(admission));
+ }
         let sink = to.next_mailbox().0;
         let permit = match <dyn Capacity>::try_reserve(&*sink) {
             Ok(permit) => permit,

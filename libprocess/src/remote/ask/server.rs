@@ -14,14 +14,13 @@ use super::error::AskError;
 use super::raw::{Admission, RawRequest, Router};
 use super::wire::{self, EncodedRequest, IfGone};
 use super::{Caller, Outcome};
-use crate::context::PendingReply;
 use crate::context::{NamedRequest, RequestRefusal};
 use crate::future::Upstream;
 use crate::pid::AnyProcess;
 use crate::remote::Owner;
 use crate::remote::duplex::Channel;
 use crate::remote::token::Token;
-use crate::{Future, FutureError, Node, Promise};
+use crate::{Context, Future, FutureError, Node, Process, Promise};
 
 const IN_FLIGHT_MAX: usize = 1 << 16;
 
@@ -48,10 +47,37 @@ pub(crate) struct IncomingRequest {
     if_gone: IfGone,
     pub(super) deadline: Time,
     pub(in crate::remote) reply: Promise<Outcome>,
-    /// Held until the handler has finished.
+    /// Present if a router has received the request.
+    pub(super) routed: Option<Routed>,
+}
+
+/// What waits for a routed request.
+pub(super) struct Routed {
     pub(super) admission: Option<Box<dyn Admission>>,
-    /// Likewise, so that the actor is not idle.
-    pub(in crate::remote) pending: Option<Arc<PendingReply>>,
+    _shutdown: crate::node::InFlight,
+}
+
+/// When the future that a handler returns completes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::remote) enum Replies {
+    /// Before the actor takes its next message.
+    InTurn,
+    AnyTime,
+}
+
+impl Routed {
+    /// Holds this until the handler and its async continuations have returned, and then while a caller waits for a
+    /// reply that the stop hooks will not send. Dropping the result ends the latter.
+    fn defer<P: Process>(self, cx: &mut Context<P>, reply: &Promise<Outcome>) -> impl Send + use<P> {
+        let routed = Arc::new(Mutex::new(self));
+        cx.drop_after_async_handlers(Arc::clone(&routed));
+        let for_caller = Arc::new(Mutex::new((!P::REPLIES_WHEN_STOPPING).then_some(routed)));
+        let released = Arc::clone(&for_caller);
+        reply.on_discard(move || {
+            let _routed = released.lock().take();
+        });
+        for_caller
+    }
 }
 
 impl IncomingRequest {
@@ -60,7 +86,7 @@ impl IncomingRequest {
     }
 
     /// Decodes the request, and replies with the outcome of the future that `handler` returns.
-    pub(crate) fn respond<Q: Request>(self, handler: impl FnOnce(Q) -> Future<Q::Reply>) {
+    pub(in crate::remote) fn respond<P: Process, Q: Request>(mut self, cx: &mut Context<P>, replies: Replies, handler: impl FnOnce(&mut Context<P>, Q) -> Future<Q::Reply>) {
         let encode = |reply| {
             <Q::Codec as Codec<Q::Reply>>::encode(&reply)
                 .map(Bytes::from)
@@ -76,21 +102,25 @@ impl IncomingRequest {
             IfGone::Interrupt => true,
             IfGone::Run => false,
         };
-        let reply = handler(request);
+        let reply = handler(cx, request);
+        let pending = reply.is_pending().then(|| cx.pending_reply(Some(self.reply.downgrade())));
+        let is_deferred = replies == Replies::AnyTime && pending.is_some();
+        let deferred = self.routed.take_if(|_| is_deferred).map(|routed| routed.defer(cx, &self.reply));
         let reply = if is_interruptible { reply } else { reply.uninterrupted() };
-        self.reply_with(reply, encode);
+        self.reply_with(reply, encode, (pending, deferred));
     }
 
     /// Unlike [`Future::then`], this also sends a result that follows a cancellation, whose caller may still be there.
-    fn reply_with<R: Send + 'static>(self, outcome: Future<R>, encode: fn(R) -> Outcome) {
-        let Self { reply, admission, pending, .. } = self;
+    /// The guards are dropped afterward.
+    fn reply_with<R: Send + 'static>(self, outcome: Future<R>, encode: fn(R) -> Outcome, guards: impl Send + 'static) {
+        let Self { reply, routed, .. } = self;
         reply.follow(&outcome);
         outcome.on_any(move |outcome| {
             match outcome {
                 Err(FutureError::Abandoned) => drop(reply), // A graceful shutdown counts this.
                 outcome => reply.complete(outcome.map(encode)),
             }
-            drop((pending, admission));
+            drop((guards, routed));
         });
     }
 }
@@ -105,7 +135,7 @@ impl NamedRequest for IncomingRequest {
     }
 
     fn admit(self: Box<Self>) -> Option<Box<dyn NamedRequest>> {
-        let admitted = match &self.admission {
+        let admitted = match self.routed.as_ref().and_then(|routed| routed.admission.as_ref()) {
             _ if self.reply.discard_requested() => Err(canceled_while_queued()),
             Some(admission) => admission.check(),
             None => Ok(()),
@@ -163,6 +193,10 @@ impl Node {
             .then(|| self.cancel_on_disconnect(from.pid.address(), cancel.clone()));
         // The connection of a caller that hangs or has lost power may never break.
         let deadline = self.clock().after(request.timeout, move || cancel.discard());
+        let (guard, routed) = match recipient {
+            Recipient::Process(_) => (Some(guard), None),
+            Recipient::Router(_) => (None, Some(Routed { admission: None, _shutdown: guard })),
+        };
         let node = self.downgrade();
         outcome.on_any(move |outcome| {
             let (_guard, is_late) = (guard, !deadline.cancel());
@@ -184,7 +218,7 @@ impl Node {
         let EncodedRequest { name, payload, if_gone, timeout } = request;
         let deadline = self.now() + timeout;
         let request =
-            IncomingRequest { name, payload, if_gone, deadline, reply, admission: None, pending: None };
+            IncomingRequest { name, payload, if_gone, deadline, reply, routed };
         match recipient {
             Recipient::Process(process) => process.request(Box::new(request)),
             Recipient::Router(router) => RawRequest(request).route(&router),
