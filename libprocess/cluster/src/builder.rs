@@ -42,7 +42,7 @@ impl ClusterBuilder {
             role: Role::Member,
             shards: 128,
             lease_ttl: Duration::from_secs(10),
-            stop_timeout: Duration::from_secs(15),
+            stop_timeout: Duration::from_secs(300),
             request_bytes_max: 1 << 20,
             generation: 0,
         };
@@ -80,8 +80,11 @@ impl ClusterBuilder {
         self
     }
 
-    /// Sets how long a handover waits while none of the requests in flight finishes, and then for the actors to stop. The
-    /// default is 15 seconds for each. Requests that keep finishing get four times as long.
+    /// Sets how long a handover waits for one handler. The default is five minutes.
+    ///
+    /// An actor that is in the same handler for this long counts as stuck, and is terminated without its `on_stop`.
+    /// The other keys are served meanwhile. The limit on `on_stop` is a
+    /// [setting of each kind](libprocess::keyed::KeyedBuilder::shutdown).
     pub fn stop_timeout(mut self, timeout: Duration) -> Self {
         self.settings.stop_timeout = timeout;
         self

@@ -52,6 +52,7 @@ impl Cluster {
             phase: Default::default(),
             routes: Default::default(),
             shards: Default::default(),
+            handover_turn: Default::default(),
             awaited: Default::default(),
             inbox: Inbox::new(node),
             outbox: Outbox::new(node),
@@ -98,7 +99,8 @@ impl Cluster {
     }
 
     /// Like [`Cluster::keyed`], with the settings of a local [`Keyed`](libprocess::keyed::Keyed). Its limits apply to
-    /// the actors of this kind on this node.
+    /// the actors of this kind on this node, in all its shards together. A request that finds the queue of its key full
+    /// fails with [`Overloaded`](libprocess::remote::AskError::Overloaded).
     ///
     /// # Errors
     ///
@@ -108,16 +110,13 @@ impl Cluster {
         kind: &str,
         idle_timeout: Duration,
         create: impl Fn(Activation) -> P + Send + Sync + 'static,
-        _configure: impl FnOnce(KeyedBuilder<String, P>) -> KeyedBuilder<String, P>,
+        configure: impl FnOnce(KeyedBuilder<String, P>) -> KeyedBuilder<String, P>,
     ) -> Result<Keys, Error> {
-        self.add_kind(
-            kind,
-            Arc::new(TypedKind { idle_timeout: Some(idle_timeout), create: Arc::new(create) }),
-        )
+        self.add_kind(kind, TypedKind::spawn(&self.0, Some(idle_timeout), create, configure))
     }
 
     /// Registers an actor that runs on one member at a time. It starts without a request, and is started again within a
-    /// quarter of the lease TTL if it exits.
+    /// quarter of the lease TTL if it exits. While the lease of its node has lapsed, it is stopped, through `on_stop`.
     ///
     /// # Errors
     ///
@@ -127,9 +126,8 @@ impl Cluster {
         name: &str,
         create: impl Fn(Activation) -> P + Send + Sync + 'static,
     ) -> Result<ClusterPid, Error> {
-        Ok(self
-            .add_kind(name, Arc::new(TypedKind { idle_timeout: None, create: Arc::new(create) }))?
-            .get(name))
+        let kind = TypedKind::spawn(&self.0, None, create, |builder| builder);
+        Ok(self.add_kind(name, kind)?.get(name))
     }
 
     fn add_kind(&self, name: &str, kind: Arc<dyn Kind>) -> Result<Keys, Error> {

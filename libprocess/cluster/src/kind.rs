@@ -1,15 +1,16 @@
 //! The kinds of actors, and their activation on the owner of a shard.
 
 use std::fmt;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use libprocess::keyed::Keyed;
+use futures::future::BoxFuture;
+use libprocess::keyed::{Group, Groups, KeyedBuilder};
 use libprocess::remote::RawRequest;
-use libprocess::supervision::Shutdown;
 use libprocess::{Address, Exit, Future, Process};
 
+use crate::placement::ShardId;
 use crate::shard::{Shard, Ticket};
 use crate::shared::Shared;
 use crate::{ClusterPid, FencingToken, Keys};
@@ -55,83 +56,127 @@ impl fmt::Debug for Activation {
     }
 }
 
-/// Issues the activations of one shard under one entry.
-pub(crate) struct Activations {
-    pub(crate) shared: Arc<Shared>,
-    pub(crate) shard: Weak<Shard>,
-    pub(crate) revision: u64,
-    pub(crate) count: Arc<AtomicU64>,
-}
-
-impl Activations {
-    fn next(&self, key: &str) -> Activation {
-        let activation = self.count.fetch_add(1, Ordering::Relaxed);
-        let token =
-            FencingToken { generation: self.shared.settings.generation, revision: self.revision, activation };
-        Activation { key: key.to_owned(), token, shared: Arc::clone(&self.shared), shard: self.shard.clone() }
-    }
-}
-
-/// A registered type of actor.
+/// A registered type of actor. On a node, all its actors share one set of limits, and their stops are paced together.
 pub(crate) trait Kind: Send + Sync {
     fn is_singleton(&self) -> bool;
-    fn host(&self, activations: Activations) -> Arc<dyn Host>;
+    fn host(&self, shared: &Arc<Shared>, shard: &Arc<Shard>) -> Arc<dyn Host>;
+    fn active(&self) -> usize;
+    /// If one of its actors is calling, returns the shard of that.
+    fn shard_of_caller(&self) -> Option<ShardId>;
+    fn is_behind_with_stops(&self) -> bool;
 }
 
-/// The actors of one kind in one shard.
+/// The actors of one kind in one [`Shard`]. Most methods are those of a [`Group`].
 pub(crate) trait Host: Send + Sync {
     fn forward(&self, key: String, request: RawRequest, ticket: Ticket);
     /// Starts the actor of a singleton, unless it runs.
     fn start(&self, key: &str);
-    /// Returns whether one of the actors is calling.
-    fn is_caller(&self) -> bool;
-    fn shutdown(&self) -> Future<()>;
+    fn active(&self) -> usize;
+    fn handled(&self) -> BoxFuture<'static, ()>;
+    fn give_up_if_stuck(&self, timeout: Duration);
+    fn stop(&self) -> Future<()>;
+    fn is_closed(&self) -> bool;
     fn terminate(&self);
 }
 
-pub(crate) struct TypedKind<P> {
-    /// `None` for a singleton.
-    pub(crate) idle_timeout: Option<Duration>,
-    pub(crate) create: Arc<dyn Fn(Activation) -> P + Send + Sync>,
+/// Dropping it terminates the actors that are left.
+pub(crate) struct TypedKind<P: Process> {
+    actors: Groups<String, P>,
+    create: Arc<dyn Fn(Activation) -> P + Send + Sync>,
+    is_singleton: bool,
+}
+
+impl<P: Process> TypedKind<P> {
+    /// A singleton has no idle timeout.
+    pub(crate) fn spawn(
+        shared: &Arc<Shared>,
+        idle_timeout: Option<Duration>,
+        create: impl Fn(Activation) -> P + Send + Sync + 'static,
+        configure: impl FnOnce(KeyedBuilder<String, P>) -> KeyedBuilder<String, P>,
+    ) -> Arc<Self> {
+        let counting = Arc::downgrade(shared);
+        let count_exit = move |_: &String, _: &Exit| {
+            if let Some(shared) = counting.upgrade() {
+                shared.unclean_exits.fetch_add(1, Ordering::Relaxed);
+            }
+        };
+        let actors = Groups::spawn(&shared.node, idle_timeout.unwrap_or(Duration::MAX), |builder| {
+            configure(builder).on_unclean_exit(count_exit)
+        });
+        Arc::new(Self { actors, create: Arc::new(create), is_singleton: idle_timeout.is_none() })
+    }
+}
+
+impl<P: Process> Drop for TypedKind<P> {
+    fn drop(&mut self) {
+        self.actors.terminate();
+    }
 }
 
 impl<P: Process> Kind for TypedKind<P> {
     fn is_singleton(&self) -> bool {
-        self.idle_timeout.is_none()
+        self.is_singleton
     }
 
-    fn host(&self, activations: Activations) -> Arc<dyn Host> {
-        let (node, stop_timeout) =
-            (activations.shared.node.clone(), activations.shared.settings.stop_timeout);
-        let shared = Arc::clone(&activations.shared);
-        let count_exit = move |_: &String, _: &Exit| _ = shared.unclean_exits.fetch_add(1, Ordering::Relaxed);
+    fn host(&self, shared: &Arc<Shared>, shard: &Arc<Shard>) -> Arc<dyn Host> {
+        let shared = Arc::clone(shared);
+        let shard = Arc::clone(shard);
         let create = Arc::clone(&self.create);
-        let create = move |key: &String| create(activations.next(key));
-        let builder = Keyed::builder(self.idle_timeout.unwrap_or(Duration::MAX), create);
-        Arc::new(builder.on_unclean_exit(count_exit).shutdown(Shutdown::Within(stop_timeout)).spawn(&node))
+        Arc::new(self.actors.group(shard.slot.shard.into(), move |key: &String| {
+            create(Activation {
+                key: key.clone(),
+                token: shard.next_token(),
+                shared: Arc::clone(&shared),
+                shard: Arc::downgrade(&shard),
+            })
+        }))
+    }
+
+    fn active(&self) -> usize {
+        self.actors.active()
+    }
+
+    fn shard_of_caller(&self) -> Option<ShardId> {
+        self.actors.group_of_caller()?.try_into().ok()
+    }
+
+    fn is_behind_with_stops(&self) -> bool {
+        self.actors.is_behind_with_stops()
     }
 }
 
-impl<P: Process> Host for Keyed<String, P> {
+impl<P: Process> Host for Group<String, P> {
     fn forward(&self, key: String, request: RawRequest, ticket: Ticket) {
         request.forward(&self.get(key), ticket);
     }
 
     fn start(&self, key: &str) {
-        if self.active() == 0 {
+        if Group::active(self) == 0 && !Group::is_closed(self) {
             self.get(key.to_owned()).tell(|_, _| ());
         }
     }
 
-    fn is_caller(&self) -> bool {
-        Keyed::is_caller(self)
+    fn active(&self) -> usize {
+        Group::active(self)
     }
 
-    fn shutdown(&self) -> Future<()> {
-        Keyed::shutdown(self)
+    fn handled(&self) -> BoxFuture<'static, ()> {
+        Box::pin(Group::handled(self))
+    }
+
+    fn give_up_if_stuck(&self, timeout: Duration) {
+        Group::give_up_if_stuck(self, timeout);
+    }
+
+    fn stop(&self) -> Future<()> {
+        Group::stop(self)
+    }
+
+    fn is_closed(&self) -> bool {
+        Group::is_closed(self)
     }
 
     fn terminate(&self) {
-        Keyed::terminate(self);
+        Group::terminate(self);
     }
 }

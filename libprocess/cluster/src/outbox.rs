@@ -20,6 +20,9 @@ use crate::handle::{KeyId, Obstacle};
 use crate::shared::Shared;
 use crate::signal::Signal;
 
+/// The longest that a leaving node waits while none of its own requests finishes.
+const STALL_MAX: Duration = Duration::from_secs(15);
+
 /// Limits the wait for tells that cause further tells, because actors may keep each other busy forever.
 const SETTLE_ROUNDS_MAX: usize = 16;
 
@@ -108,10 +111,10 @@ impl Outbox {
         })
     }
 
-    /// Once the outbox is closed, waits for the replies to earlier asks, for at most the stop timeout.
+    /// Once the outbox is closed, waits for the replies to earlier asks, for at most [`STALL_MAX`].
     pub(crate) async fn wait_for_asks(&self, shared: &Shared) {
         let answered = self.state.wait_until(|state| state.asks == 0);
-        shared.node.clock().timeout(shared.settings.stop_timeout, answered).await;
+        shared.node.clock().timeout(shared.settings.stop_timeout.min(STALL_MAX), answered).await;
     }
 
     pub(crate) fn push(shared: &Arc<Shared>, id: &KeyId, tell: Tell) -> Result<(), AskError> {
@@ -188,13 +191,13 @@ impl Outbox {
         self.state.read(|state| state.failures - failures + state.queues.len() as u64)
     }
 
-    /// Waits for as many tells as are queued now. Returns `false` if none finishes within the stop timeout.
+    /// Waits for as many tells as are queued now. Returns `false` if none finishes within [`STALL_MAX`].
     pub(crate) async fn flush(&self, shared: &Shared) -> bool {
         let (mut finished, queued) = self.state.read(|state| (state.finished, state.queues.len()));
         let target = finished + queued as u64;
         while finished < target {
             let progress = self.state.wait_for(|state| Some(state.finished).filter(|now| *now > finished));
-            match shared.node.clock().timeout(shared.settings.stop_timeout, progress).await {
+            match shared.node.clock().timeout(shared.settings.stop_timeout.min(STALL_MAX), progress).await {
                 Some(now) => finished = now,
                 None => return false,
             }

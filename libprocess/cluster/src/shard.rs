@@ -1,67 +1,63 @@
-//! A shard on its owner: the admission of requests, and the handover.
+//! A shard on its owner, and the admission of its requests.
 
+mod handover;
+
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
-use std::time::Duration;
+use std::sync::atomic::{AtomicU64, Ordering};
 
-use libprocess::FutureError;
 use libprocess::remote::{Admission, AskError, RawRequest};
-use parking_lot::Mutex;
-use tokio::sync::Notify;
-use tracing::warn;
 
+use crate::FencingToken;
 use crate::envelope::Urgency;
-use crate::kind::{Activations, Host};
+use crate::kind::Host;
 use crate::member::Term;
 use crate::placement::Slot;
-use crate::shared::{Awaited, Phase, Shared};
+use crate::shared::{Awaited, Shared};
+use crate::signal::Signal;
 use crate::view::Holding;
 
-/// How long a handover waits for any request to finish before it admits the held ones. It doubles each time.
-const PATIENCE: Duration = Duration::from_secs(1);
-
-/// The limit on the wait for requests that keep finishing, in stop timeouts.
-const STOP_TIMEOUTS_MAX: u32 = 4;
-
-/// A shard under one entry of the lease store.
+/// A slot under one entry of the lease store. Its actors are its own, and have all exited when it is released.
 pub(crate) struct Shard {
     pub(crate) slot: Slot,
     pub(crate) revision: u64,
     pub(crate) term: Arc<Term>,
-    activations: Arc<AtomicU64>,
-    state: Mutex<State>,
-    /// Notified when a request finishes during a handover.
-    progress: Notify,
+    activations: AtomicU64,
+    state: Signal<State>,
 }
 
+#[derive(Default)]
 struct State {
     stage: Stage,
-    /// By kind, with whether that is a singleton.
-    hosts: BTreeMap<String, (Arc<dyn Host>, bool)>,
+    /// By kind.
+    hosts: BTreeMap<String, Hosted>,
+    /// The number of tickets.
     in_flight: usize,
     /// How many of those a handover waits for, here or on another node.
     awaited: usize,
+    /// The number of requests so far whose end has brought a handover closer to its own.
+    progress: u64,
     /// The requests that wait for the outcome of a handover. The node limits their number.
     held: Vec<Held>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum Stage {
+    #[default]
     Serving,
+    /// A handover waits for its turn or for slow handlers, and the shard serves meanwhile.
+    Postponed,
     /// A handover waits for the requests in flight, and admits only those on which a handover depends.
     Draining,
     Stopping,
     Released,
 }
 
-/// The actors of a kind have not stopped cleanly.
-#[derive(Debug, thiserror::Error)]
-#[error("kind '{kind}' in {slot}: {cause}")]
-pub(crate) struct StopError {
-    kind: String,
-    slot: Slot,
-    cause: FutureError,
+#[derive(Clone)]
+struct Hosted {
+    host: Arc<dyn Host>,
+    is_singleton: bool,
 }
 
 struct Held {
@@ -75,252 +71,205 @@ pub(crate) struct Ticket {
     shard: Arc<Shard>,
     /// Present if a handover waits for the request.
     awaited: Option<Awaited>,
+    /// Whether a draining shard has admitted it at once. There may be no end of such requests.
+    is_extra: bool,
+    has_started: Cell<bool>,
 }
 
 impl Admission for Ticket {
     fn check(&self) -> Result<(), AskError> {
-        if self.shard.term.is_valid() { Ok(()) } else { Err(AskError::NoSuchProcess) }
+        if !self.shard.term.is_valid() {
+            return Err(AskError::NoSuchProcess);
+        }
+        self.has_started.set(true);
+        Ok(())
     }
 }
 
 impl Drop for Ticket {
     fn drop(&mut self) {
-        let mut state = self.shard.state.lock();
-        state.in_flight -= 1;
-        state.awaited -= usize::from(self.awaited.is_some());
-        if state.stage == Stage::Draining {
-            state.close_if_drained();
-            drop(state);
-            self.shard.progress.notify_one();
+        let is_draining = self.shard.state.update_quietly(|state| {
+            let is_draining = state.stage == Stage::Draining;
+            state.in_flight -= 1;
+            state.awaited -= usize::from(self.awaited.is_some());
+            state.progress += u64::from(self.has_started.get() && !self.is_extra);
+            state.stop_if_drained();
+            is_draining
+        });
+        if is_draining {
+            self.shard.state.update(|_| ());
         }
+    }
+}
+
+impl Stage {
+    fn admits_all(self) -> bool {
+        matches!(self, Self::Serving | Self::Postponed)
+    }
+
+    fn admits_none(self) -> bool {
+        matches!(self, Self::Stopping | Self::Released)
     }
 }
 
 impl State {
-    fn is_awaited(&self) -> bool {
-        matches!(self.stage, Stage::Draining | Stage::Stopping) || self.awaited > 0
-    }
-
-    fn close_if_drained(&mut self) {
-        if self.in_flight == 0 {
+    fn stop_if_drained(&mut self) {
+        if self.stage == Stage::Draining && self.in_flight == 0 {
             self.stage = Stage::Stopping;
         }
     }
+
+    fn issue_ticket(&mut self, shard: &Arc<Shard>, awaited: Option<Awaited>) -> Ticket {
+        let is_extra = awaited.is_some() && self.stage == Stage::Draining;
+        self.in_flight += 1;
+        self.awaited += usize::from(awaited.is_some());
+        Ticket { shard: Arc::clone(shard), awaited, is_extra, has_started: Cell::new(false) }
+    }
+}
+
+/// What becomes of a request that has arrived.
+enum Verdict {
+    Admit(Held, Ticket),
+    Hold,
+    Reject(Held),
 }
 
 impl Shard {
     pub(crate) fn new(slot: Slot, revision: u64, term: &Arc<Term>) -> Arc<Self> {
-        let state = State {
-            stage: Stage::Serving,
-            hosts: BTreeMap::new(),
-            in_flight: 0,
-            awaited: 0,
-            held: Vec::new(),
-        };
-        let (term, activations) = (Arc::clone(term), Arc::default());
-        Arc::new(Self {
-            slot,
-            revision,
-            term,
-            activations,
-            state: Mutex::new(state),
-            progress: Notify::new(),
-        })
+        let term = Arc::clone(term);
+        Arc::new(Self { slot, revision, term, activations: AtomicU64::new(0), state: Signal::default() })
     }
 
     pub(crate) fn holding(&self) -> Holding {
-        match self.state.lock().stage {
+        match self.stage() {
             Stage::Serving => Holding::Serving,
-            Stage::Draining | Stage::Stopping => Holding::HandingOver,
+            Stage::Postponed | Stage::Draining | Stage::Stopping => Holding::HandingOver,
             Stage::Released => Holding::Released,
         }
     }
 
+    fn stage(&self) -> Stage {
+        self.state.read(|state| state.stage)
+    }
+
+    /// Returns whether any request would be admitted now.
+    pub(crate) fn is_admitting(&self) -> bool {
+        self.stage().admits_all() && self.term.is_valid()
+    }
+
     /// Returns whether a handover waits for an actor of this shard.
     pub(crate) fn is_awaited(&self) -> bool {
-        self.state.lock().is_awaited()
+        self.state.read(|state| matches!(state.stage, Stage::Draining | Stage::Stopping) || state.awaited > 0)
     }
 
-    /// Returns whether that is so, and one of its actors is calling.
-    pub(crate) fn awaits_caller(&self) -> bool {
-        let state = self.state.lock();
-        let hosts = state.hosts.values().filter(|_| state.is_awaited());
-        let hosts: Vec<_> = hosts.map(|(host, _)| Arc::clone(host)).collect();
-        drop(state);
-        hosts.iter().any(|host| host.is_caller())
+    pub(crate) fn next_token(&self) -> FencingToken {
+        let activation = self.activations.fetch_add(1, Ordering::Relaxed);
+        FencingToken { generation: self.term.epoch(), revision: self.revision, activation }
     }
 
-    /// Returns the actors to which a key of a kind belongs.
-    pub(crate) fn host(
+    fn hosts(&self) -> Vec<Arc<dyn Host>> {
+        self.state.read(|state| state.hosts.values().map(|hosted| Arc::clone(&hosted.host)).collect())
+    }
+
+    /// Returns the actors of a kind.
+    fn hosted(self: &Arc<Self>, shared: &Arc<Shared>, kind: &str) -> Result<Hosted, AskError> {
+        if let Some(hosted) = self.state.read(|state| state.hosts.get(kind).cloned()) {
+            return Ok(hosted);
+        }
+        let Some(registered) = shared.kinds.read().get(kind).cloned() else {
+            let address = shared.node.address();
+            let cause = format!("the node at {address} has no actors of the kind '{kind}'");
+            let has_ended = self.stage().admits_none();
+            return Err(if has_ended { AskError::NoSuchProcess } else { AskError::InvalidRequest(cause) });
+        };
+        let new = Hosted { host: registered.host(shared, self), is_singleton: registered.is_singleton() };
+        self.state.update_quietly(|state| {
+            if state.stage.admits_none() {
+                return Err(AskError::NoSuchProcess);
+            }
+            Ok(state.hosts.entry(kind.to_owned()).or_insert_with(|| new.clone()).clone())
+        })
+    }
+
+    /// Passes a request to the actor of its key, holds it during a handover, or sends it back.
+    pub(crate) fn accept(
         self: &Arc<Self>,
         shared: &Arc<Shared>,
         kind: &str,
         key: &str,
-    ) -> Result<Arc<dyn Host>, AskError> {
-        let (host, is_singleton) = self.find_or_start_host(shared, kind)?;
-        if is_singleton && key != kind {
-            return Err(AskError::InvalidRequest(format!(
-                "'{kind}' is a singleton, whose only key is its name"
-            )));
-        }
-        Ok(host)
-    }
-
-    fn find_or_start_host(
-        self: &Arc<Self>,
-        shared: &Arc<Shared>,
-        kind: &str,
-    ) -> Result<(Arc<dyn Host>, bool), AskError> {
-        let mut state = self.state.lock();
-        if let Some(host) = state.hosts.get(kind) {
-            return Ok(host.clone());
-        }
-        if matches!(state.stage, Stage::Stopping | Stage::Released) {
-            return Err(AskError::NoSuchProcess);
-        }
-        let registered = shared.kinds.read().get(kind).cloned();
-        let address = shared.node.address();
-        let unknown =
-            || AskError::InvalidRequest(format!("the node at {address} has no actors of the kind '{kind}'"));
-        let activations = Activations {
-            shared: Arc::clone(shared),
-            shard: Arc::downgrade(self),
-            revision: self.revision,
-            count: Arc::clone(&self.activations),
-        };
-        let registered = registered.ok_or_else(unknown)?;
-        let host = (registered.host(activations), registered.is_singleton());
-        state.hosts.insert(kind.to_owned(), host.clone());
-        Ok(host)
-    }
-
-    pub(crate) fn accept(
-        self: Arc<Self>,
-        shared: &Arc<Shared>,
-        host: Arc<dyn Host>,
-        key: String,
         urgency: Urgency,
         request: RawRequest,
     ) {
-        let mut state = self.state.lock();
-        match (state.stage, urgency) {
-            (Stage::Serving, _) | (Stage::Draining, Urgency::Awaited) if self.term.is_valid() => {
+        let held = match self.hosted(shared, kind) {
+            Ok(hosted) if hosted.is_singleton && key != kind => {
+                let cause = format!("'{kind}' is a singleton, whose only key is its name");
+                return request.reject(AskError::InvalidRequest(cause));
+            }
+            Ok(Hosted { host, .. }) => Held { host, key: key.to_owned(), request },
+            Err(error) => return request.reject(error),
+        };
+        let is_valid = self.term.is_valid();
+        let verdict = self.state.update_quietly(|state| match (state.stage, urgency) {
+            (Stage::Serving | Stage::Postponed, _) | (Stage::Draining, Urgency::Awaited) if is_valid => {
                 let awaited = (urgency == Urgency::Awaited).then(|| Awaited::begin(shared));
-                state.in_flight += 1;
-                state.awaited += usize::from(awaited.is_some());
-                drop(state);
-                host.forward(key, request, Ticket { shard: self, awaited });
+                Verdict::Admit(held, state.issue_ticket(self, awaited))
             }
-            (Stage::Draining, Urgency::Ordinary) => state.held.push(Held { host, key, request }),
-            _ => {
-                drop(state);
-                request.reject(AskError::NoSuchProcess);
+            (Stage::Draining, Urgency::Ordinary) if is_valid => {
+                state.held.push(held);
+                Verdict::Hold
             }
+            _ => Verdict::Reject(held),
+        });
+        match verdict {
+            Verdict::Admit(held, ticket) => held.forward(ticket),
+            Verdict::Hold => {}
+            Verdict::Reject(held) => held.send_back(),
         }
     }
 
-    /// Lets the requests in flight finish, and stops the actors. Does nothing unless the shard is serving.
-    pub(crate) fn hand_over(self: &Arc<Self>, shared: &Arc<Shared>) {
-        let mut state = self.state.lock();
-        if state.stage != Stage::Serving {
-            return;
+    /// Starts a singleton if it may run, and stops it if the lease has lapsed, because it acts without requests.
+    pub(crate) fn tend_singleton(self: &Arc<Self>, shared: &Arc<Shared>, name: &str) {
+        let Ok(Hosted { host, .. }) = self.hosted(shared, name) else { return };
+        if self.is_admitting() {
+            host.start(name);
+        } else if !self.term.is_valid() && !host.is_closed() && host.active() > 0 {
+            self.suspend_singleton(shared, name, host);
         }
-        let awaited = Awaited::begin(shared);
-        state.stage = Stage::Draining;
-        state.close_if_drained();
-        drop(state);
-        shared.departure.update(|departure| departure.draining_shards += 1);
-        let (shard, shared) = (Arc::clone(self), Arc::clone(shared));
-        shared.node.clone().run(async move {
-            shard.finish_requests(&shared).await;
-            shared.departure.update(|departure| departure.draining_shards -= 1);
-            if let Err(cause) = shard.stop_actors().await {
-                warn!(%cause, "handing over a shard whose actors have not stopped cleanly");
-                if shared.phase.read(|phase| *phase == Phase::Leaving) {
-                    shared.unclean_stop.lock().get_or_insert(cause.to_string());
-                }
+    }
+
+    /// Stops the actors without their stop hooks, because the node ends abruptly.
+    pub(crate) fn terminate(&self) {
+        self.stop_admitting().iter().for_each(|host| host.terminate());
+        self.release();
+    }
+
+    /// Sends the held requests back to their callers, which try the next owner. Returns the hosts.
+    fn stop_admitting(&self) -> Vec<Arc<dyn Host>> {
+        let held = self.state.update(|state| {
+            if state.stage != Stage::Released {
+                state.stage = Stage::Stopping;
             }
-            drop(awaited);
-            shared.refresh.notify_one();
+            std::mem::take(&mut state.held)
+        });
+        held.into_iter().for_each(Held::send_back);
+        self.hosts()
+    }
+
+    fn release(&self) {
+        // They refer to this shard.
+        let _hosts = self.state.update(|state| {
+            state.stage = Stage::Released;
+            std::mem::take(&mut state.hosts)
         });
     }
+}
 
-    /// Admits nothing more, and stops the actors, because the entry is gone. It may be called at any stage.
-    pub(crate) fn lose(self: &Arc<Self>, shared: &Arc<Shared>) {
-        self.hand_over(shared);
-        self.close(Stage::Stopping);
-        self.progress.notify_one();
+impl Held {
+    fn forward(self, ticket: Ticket) {
+        self.host.forward(self.key, self.request, ticket);
     }
 
-    /// Lets the requests in flight finish. [`Shard::stop_actors`] must follow.
-    async fn finish_requests(self: &Arc<Self>, shared: &Shared) {
-        let timeout = shared.settings.stop_timeout.saturating_mul(STOP_TIMEOUTS_MAX);
-        if shared.node.clock().timeout(timeout, self.drain(shared)).await != Some(true) {
-            warn!(slot = %self.slot, "stopping the actors of a shard although requests are in flight");
-        }
-    }
-
-    /// Waits for all kinds, and returns the first failure.
-    async fn stop_actors(&self) -> Result<(), StopError> {
-        let stops: Vec<_> =
-            self.close(Stage::Stopping).into_iter().map(|(kind, host)| (kind, host.shutdown())).collect();
-        let mut outcome = Ok(());
-        for (kind, stop) in stops {
-            let stopped = stop.await.map_err(|cause| StopError { kind, slot: self.slot.clone(), cause });
-            outcome = outcome.and(stopped);
-        }
-        self.close(Stage::Released);
-        outcome
-    }
-
-    /// Returns whether all requests have finished. If none does, a handler may be waiting for a held one through a
-    /// request from before the handover, so these are admitted.
-    async fn drain(self: &Arc<Self>, shared: &Shared) -> bool {
-        let (mut patience, mut left) = (PATIENCE, shared.settings.stop_timeout);
-        while self.state.lock().stage == Stage::Draining {
-            if shared.node.clock().timeout(patience.min(left), self.progress.notified()).await.is_some() {
-                continue;
-            }
-            left = left.saturating_sub(patience);
-            if left.is_zero() {
-                return false;
-            }
-            self.admit_held();
-            patience = patience.saturating_mul(2);
-        }
-        true
-    }
-
-    fn admit_held(self: &Arc<Self>) {
-        let mut state = self.state.lock();
-        let held = if state.stage == Stage::Draining { std::mem::take(&mut state.held) } else { Vec::new() };
-        state.in_flight += held.len();
-        drop(state);
-        for Held { host, key, request } in held {
-            host.forward(key, request, Ticket { shard: Arc::clone(self), awaited: None });
-        }
-    }
-
-    /// Stops the actors without their stop hooks, because another node may own the shard soon.
-    pub(crate) fn terminate(&self) {
-        self.close(Stage::Released).iter().for_each(|(_, host)| host.terminate());
-    }
-
-    /// Sends the held requests back to their callers, which try the next owner, and returns the hosts by kind.
-    fn close(&self, stage: Stage) -> Vec<(String, Arc<dyn Host>)> {
-        let mut state = self.state.lock();
-        let (hosts, held) = (
-            state.hosts.iter().map(|(kind, (host, _))| (kind.clone(), Arc::clone(host))).collect(),
-            std::mem::take(&mut state.held),
-        );
-        if state.stage != Stage::Released {
-            state.stage = stage;
-        }
-        if stage == Stage::Released {
-            state.hosts.clear();
-        }
-        drop(state);
-        held.into_iter().for_each(|held| held.request.reject(AskError::NoSuchProcess));
-        hosts
+    fn send_back(self) {
+        self.request.reject(AskError::NoSuchProcess);
     }
 }

@@ -19,7 +19,7 @@ use crate::kind::Kind;
 use crate::member::Departure;
 use crate::metrics::Metrics;
 use crate::outbox::Outbox;
-use crate::placement::{Slot, shard_of};
+use crate::placement::{ShardId, Slot, shard_of};
 use crate::routes::Routes;
 use crate::shard::Shard;
 use crate::signal::Signal;
@@ -43,6 +43,8 @@ pub(crate) struct Shared {
     pub(crate) routes: Signal<Routes>,
     /// The shards that this node serves or is giving up.
     pub(crate) shards: RwLock<BTreeMap<Slot, Arc<Shard>>>,
+    /// Held by the shard whose actors are the next to stop.
+    pub(crate) handover_turn: Arc<tokio::sync::Mutex<()>>,
     /// The number of [`Awaited`] values.
     pub(crate) awaited: AtomicUsize,
     pub(crate) inbox: Inbox,
@@ -146,15 +148,15 @@ impl Shared {
             return request.reject(AskError::NoSuchProcess);
         };
         let request = request.with_content(envelope.name.clone(), envelope.payload.clone());
-        match shard.host(self, kind, key) {
-            Ok(host) => shard.accept(self, host, key.to_owned(), envelope.urgency, request),
-            Err(error) => request.reject(error),
-        }
+        shard.accept(self, kind, key, envelope.urgency, request);
     }
 
     /// Returns the shard that has a key and is not released, if any.
     fn shard_for(&self, kind: &str, key: &str) -> Option<Arc<Shard>> {
-        let id = shard_of(key, self.settings.shards);
+        self.shard_with(kind, shard_of(key, self.settings.shards))
+    }
+
+    fn shard_with(&self, kind: &str, id: ShardId) -> Option<Arc<Shard>> {
         let shards = self.shards.read();
         let slots = shards.range(Slot::whole(id)..).take_while(|(slot, _)| slot.shard == id);
         let covering = slots.filter(|(slot, _)| slot.kind.as_deref().is_none_or(|own| own == kind));
@@ -163,19 +165,25 @@ impl Shared {
 
     /// Returns the shard that admits requests for a key now.
     pub(crate) fn serving(&self, kind: &str, key: &str) -> Option<Arc<Shard>> {
-        self.shard_for(kind, key).filter(|shard| shard.holding() == Holding::Serving && shard.term.is_valid())
+        self.shard_for(kind, key).filter(|shard| shard.is_admitting())
     }
 
-    /// Starts the singletons that this node may serve, unless they run.
+    /// Starts the singletons that this node may serve, and stops those whose lease has lapsed.
     pub(crate) fn tend_singletons(self: &Arc<Self>) {
         let kinds = self.kinds.read().clone();
         for (name, _) in kinds.iter().filter(|(_, kind)| kind.is_singleton()) {
-            if let Some(shard) = self.serving(name, name)
-                && let Ok(host) = shard.host(self, name, name)
-            {
-                host.start(name);
+            if let Some(shard) = self.shard_for(name, name) {
+                shard.tend_singleton(self, name);
             }
         }
+    }
+
+    pub(crate) fn active_actors(&self) -> usize {
+        self.kinds.read().values().map(|kind| kind.active()).sum()
+    }
+
+    pub(crate) fn is_behind_with_stops(&self) -> bool {
+        self.kinds.read().values().any(|kind| kind.is_behind_with_stops())
     }
 
     /// Returns whether the calling code is an actor for which a handover waits.
@@ -183,8 +191,12 @@ impl Shared {
         if self.awaited.load(Ordering::Relaxed) == 0 {
             return false;
         }
-        let shards: Vec<_> = self.shards.read().values().cloned().collect();
-        shards.iter().any(|shard| shard.awaits_caller())
+        let caller = self
+            .kinds
+            .read()
+            .iter()
+            .find_map(|(name, kind)| kind.shard_of_caller().map(|id| (name.clone(), id)));
+        caller.and_then(|(kind, id)| self.shard_with(&kind, id)).is_some_and(|shard| shard.is_awaited())
     }
 
     pub(crate) fn check_size(&self, bytes: usize) -> Result<(), AskError> {
@@ -197,17 +209,13 @@ impl Shared {
         Ok(())
     }
 
-    /// Stops all actors at once.
+    /// Stops all actors at once, without their stop hooks.
     pub(crate) fn terminate_shards(&self) {
         let shards = std::mem::take(&mut *self.shards.write());
-        shards.values().for_each(|shard| self.terminate_shard(shard));
-    }
-
-    pub(crate) fn terminate_shard(&self, shard: &Shard) {
-        if shard.holding() != Holding::Released {
+        for shard in shards.values().filter(|shard| shard.holding() != Holding::Released) {
             self.terminated_shards.fetch_add(1, Ordering::Relaxed);
+            shard.terminate();
         }
-        shard.terminate();
     }
 
     /// Only the first call has an effect.

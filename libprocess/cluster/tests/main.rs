@@ -12,6 +12,7 @@ mod engines;
 mod etcd;
 mod faults;
 mod fixture;
+mod handover;
 mod metrics;
 #[cfg(unix)]
 mod processes;
