@@ -73,8 +73,8 @@ impl ClusterBuilder {
 
     /// Sets the TTL of the node's lease, from 100 milliseconds to an hour. The default is 10 seconds.
     ///
-    /// The keys of a crashed node are unavailable for about this long. A node stops serving if it cannot reach the store
-    /// for between half and three quarters of it.
+    /// The keys of a crashed node are unavailable for about this long. A node admits no requests once it has not
+    /// reached the store for between half and three quarters of it.
     pub fn lease_ttl(mut self, ttl: Duration) -> Self {
         self.settings.lease_ttl = ttl;
         self
@@ -102,11 +102,11 @@ impl ClusterBuilder {
         self
     }
 
-    /// Sets the most significant part of all [fencing tokens](crate::FencingToken). The default is 1 with a
-    /// [store](Self::store), and otherwise 0.
+    /// Sets the least epoch, which is the most significant part of all [fencing tokens](crate::FencingToken).
     ///
-    /// Tokens grow with the revisions of the lease store. If you replace that store or restore it from a backup, stop
-    /// all nodes and raise this number, or your database will reject their writes.
+    /// The members raise the epoch on their own, to at least the Unix time in seconds, so tokens keep rising when the
+    /// lease store is restored or replaced. You need this only if your database has tokens with a greater epoch, for
+    /// example from a clock that was far ahead.
     pub fn token_generation(mut self, generation: u32) -> Self {
         self.generation = Some(generation);
         self

@@ -49,6 +49,7 @@ impl Cluster {
             kinds: Default::default(),
             state_store_id: Default::default(),
             least_epoch: Default::default(),
+            term: Default::default(),
             phase: Default::default(),
             routes: Default::default(),
             shards: Default::default(),
@@ -80,7 +81,7 @@ impl Cluster {
         Ok(Self(shared))
     }
 
-    /// Registers a kind of actor, of which there is one for each key. All members must register the same kinds.
+    /// Registers a kind of actor, of which there is one for each key. Its keys go only to members that have it.
     ///
     /// `create` makes the actor of a key when its first request arrives, on the node that owns it. The actor stops after
     /// `idle_timeout` without work, and otherwise behaves as in a local [`Keyed`](libprocess::keyed).
@@ -156,12 +157,17 @@ impl Cluster {
 
     /// Joins the cluster. The other members then hand over this node's share of the shards, and asks wait for that.
     ///
-    /// If the node loses its lease later, it terminates its actors and joins again on its own.
+    /// Unless the node is a client or the first member, another member must reach it at its address first. If all
+    /// members have crashed, the join waits until their leases have expired.
+    ///
+    /// While the node cannot renew its lease, it keeps its actors but admits no requests. If the lease has expired, it
+    /// stops them through `on_stop`, and joins again on its own.
     ///
     /// # Errors
     ///
-    /// Fails if the cluster has another number of shards, or if the store rejects the node or stays unavailable for the
-    /// lease TTL. To try again, build another `Cluster`.
+    /// Fails if the cluster has another release, number of shards or state store, if no member reaches this node within
+    /// twice the lease TTL, or if the store rejects the node or stays unavailable for the lease TTL. To try again, build
+    /// another `Cluster`.
     ///
     /// # Cancel safety
     ///
@@ -188,13 +194,18 @@ impl Cluster {
     /// Hands all shards over to the other members, after their actors have handled the accepted requests and run
     /// `on_stop`. It then waits for this node's tells and asks in flight, and later ones fail.
     ///
+    /// The node serves each shard until its successor has claimed it, but waits at most twice the lease TTL for that.
     /// If all members leave at once, the last to begin takes over until the others have delivered their tells.
     ///
     /// [`Node::shutdown_gracefully`] also leaves, within its timeout.
     ///
     /// # Errors
     ///
-    /// Fails if an actor has not stopped cleanly, a queued tell has failed, or the lease was lost meanwhile. The node has left even then.
+    /// Fails with [`Error::UncleanLeave`] if an actor has not stopped cleanly, a queued tell has failed, no successor has
+    /// claimed a shard, or the lease has lapsed meanwhile. The node has left even then.
+    ///
+    /// Fails with [`Error::LeaveRefused`] if the store refuses writes. The node then stays a member and keeps serving. A
+    /// graceful shutdown stops its actors nevertheless.
     ///
     /// # Cancel safety
     ///
@@ -217,10 +228,11 @@ impl Cluster {
         Changes::new(Arc::clone(&self.0))
     }
 
-    /// Returns the node that owns a key, as far as this one knows. Equal keys of different kinds have the same owner.
+    /// Returns the node that owns a key, as far as this one knows. Equal keys of different kinds have the same owner,
+    /// except that a kind which that node lacks runs on a member that has it.
     pub fn owner(&self, key: &str) -> Option<SocketAddr> {
         let shard = shard_of(key, self.0.settings.shards);
-        self.0.routes.read(|routes| routes.view().owners.get(&shard).map(|owner| owner.address))
+        self.0.routes.read(|routes| routes.view().main_owner(shard).map(|owner| owner.address))
     }
 }
 

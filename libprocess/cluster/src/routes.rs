@@ -1,6 +1,7 @@
 //! Where a node sends the requests for each shard.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,12 +12,13 @@ use crate::Member;
 use crate::placement::ShardId;
 use crate::shared::ROUTER_ID;
 use crate::signal::Signal;
-use crate::view::{Holder, View};
+use crate::view::View;
 
 #[derive(Default)]
 pub(crate) struct Routes {
     view: View,
-    owners: BTreeMap<ShardId, Arc<Route>>,
+    /// The route of each claim, by its revision.
+    routes: BTreeMap<u64, Arc<Route>>,
     /// The `is_lost` of the routes, by lease.
     losses: BTreeMap<u64, Arc<Signal<bool>>>,
     /// Counts the changes of the view.
@@ -30,15 +32,14 @@ pub(crate) struct Routes {
 pub(crate) struct Route {
     pub(crate) lease: u64,
     /// The revision of the entry.
-    #[allow(dead_code)]
     pub(crate) revision: u64,
     pub(crate) router: RemotePid,
     /// Set some time after the lease has ended, when no reply is to be expected.
     pub(crate) is_lost: Arc<Signal<bool>>,
 }
 
-pub(crate) fn router_of(node: &Node, holder: &Holder) -> RemotePid {
-    RemotePid::new(node, Upid::new(ROUTER_ID, holder.address))
+pub(crate) fn router_at(node: &Node, address: SocketAddr) -> RemotePid {
+    RemotePid::new(node, Upid::new(ROUTER_ID, address))
 }
 
 impl Routes {
@@ -47,18 +48,17 @@ impl Routes {
     }
 
     pub(crate) fn members(&self) -> Vec<Member> {
-        self.view.members().collect()
+        self.view.members()
     }
 
     /// Returns the route to the keys of a kind in a shard.
-    pub(crate) fn owner(&self, _kind: &str, shard: ShardId) -> Option<Arc<Route>> {
-        self.owners.get(&shard).cloned()
+    pub(crate) fn owner(&self, kind: &str, shard: ShardId) -> Option<Arc<Route>> {
+        self.routes.get(&self.view.owner(kind, shard)?.revision).cloned()
     }
 
     /// Returns whether the cluster has members, and none of them has the kind.
-    #[allow(dead_code, clippy::unused_self)]
-    pub(crate) fn lacks_kind(&self, _kind: &str) -> bool {
-        false
+    pub(crate) fn lacks_kind(&self, kind: &str) -> bool {
+        self.view.lacks_kind(kind)
     }
 
     /// Replaces the view, and returns the `is_lost` of each lease that has ended.
@@ -66,18 +66,17 @@ impl Routes {
         if self.is_closed || self.view == *view {
             return Vec::new();
         }
-        let leases = view.leases();
-        let ended =
-            self.losses.extract_if(.., |lease, _| !leases.contains(lease)).map(|(_, lost)| lost).collect();
-        self.owners.clear();
-        for (shard, holder) in &view.owners {
+        let ended = self.losses.extract_if(.., |lease, _| !view.nodes.contains_key(lease));
+        let ended = ended.map(|(_, is_lost)| is_lost).collect();
+        self.routes.clear();
+        for (claim, peer) in view.claims().filter_map(|claim| Some((claim, view.nodes.get(&claim.lease)?))) {
             let route = Route {
-                lease: holder.lease,
-                revision: holder.revision,
-                router: router_of(node, holder),
-                is_lost: Arc::clone(self.losses.entry(holder.lease).or_default()),
+                lease: claim.lease,
+                revision: claim.revision,
+                router: router_at(node, peer.address),
+                is_lost: Arc::clone(self.losses.entry(claim.lease).or_default()),
             };
-            self.owners.insert(*shard, Arc::new(route));
+            self.routes.insert(claim.revision, Arc::new(route));
         }
         self.view = view.clone();
         self.version += 1;

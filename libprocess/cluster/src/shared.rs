@@ -1,8 +1,8 @@
 //! The state that the handles, the router and the tasks of a node share.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock, Weak};
 
 use libprocess::Node;
 use libprocess::remote::{AskError, RawRequest};
@@ -16,7 +16,7 @@ use crate::envelope::batch::{BATCH, INQUIRY};
 use crate::envelope::{self, REFRESH, ROUTED};
 use crate::inbox::Inbox;
 use crate::kind::Kind;
-use crate::member::Departure;
+use crate::member::{self, CHECK, Departure, Term};
 use crate::metrics::Metrics;
 use crate::outbox::Outbox;
 use crate::placement::{ShardId, Slot, shard_of};
@@ -36,9 +36,11 @@ pub(crate) struct Shared {
     pub(crate) store: Arc<dyn LeaseStore>,
     pub(crate) kinds: RwLock<BTreeMap<String, Arc<dyn Kind>>>,
     /// The ID of the database of the durable actors, on which all members that have one must agree.
-    pub(crate) state_store_id: std::sync::OnceLock<String>,
+    pub(crate) state_store_id: OnceLock<String>,
     /// The epoch that this node needs before it issues more tokens.
-    pub(crate) least_epoch: std::sync::atomic::AtomicU32,
+    pub(crate) least_epoch: AtomicU32,
+    /// The latest term.
+    pub(crate) term: Mutex<Weak<Term>>,
     pub(crate) phase: Signal<Phase>,
     pub(crate) routes: Signal<Routes>,
     /// The shards that this node serves or is giving up.
@@ -52,7 +54,7 @@ pub(crate) struct Shared {
     pub(crate) metrics: Metrics,
     pub(crate) storage: Storage,
     pub(crate) watches: Watches,
-    /// The number of shards so far whose actors were terminated without their stop hooks.
+    /// The number of shards so far that the node has lost before it could hand them over.
     pub(crate) terminated_shards: AtomicU64,
     /// The number of actors so far that have exited without completing their stop hooks.
     pub(crate) unclean_exits: AtomicU64,
@@ -116,6 +118,7 @@ impl Shared {
             name if name == INQUIRY.as_bytes() => Inbox::receive_inquiry(self, request),
             name if name == watch::OPEN.as_bytes() => Feeds::open(self, request),
             name if name == watch::POLL.as_bytes() => Feeds::poll(self, request),
+            name if name == CHECK.as_bytes() => member::answer_check(self, request),
             name if name == REFRESH.as_bytes() => {
                 let mut waiting = self.refresh_requests.lock();
                 let _canceled: Vec<_> = waiting.extract_if(.., |request| request.is_canceled()).collect();

@@ -1,8 +1,9 @@
 //! The engines that keep leases, and the trait for others.
 //!
-//! A store holds named entries. Each belongs to a lease and disappears with it. A node has one lease, with an entry
-//! for itself and one for each shard that it owns. It renews the lease and lists the entries four times per TTL, so
-//! the load on the store does not depend on the number of keys.
+//! A store holds named entries. Each belongs to a lease and disappears with it, apart from one that holds the epoch of
+//! the fencing tokens. A node has one lease, with two entries for itself and one for each shard that it claims. It
+//! renews the lease and lists the entries four times per TTL, so the load on the store does not depend on the number
+//! of keys.
 
 #[cfg(feature = "etcd")]
 mod etcd;
@@ -22,7 +23,7 @@ use futures::future::BoxFuture;
 use libprocess::Node;
 pub use memory::MemoryStore;
 use serde::{Deserialize, Serialize};
-pub use simulated::SimulatedStore;
+pub use simulated::{SimulatedStore, Snapshot};
 pub use url::from_url;
 #[cfg(feature = "zookeeper")]
 pub use zookeeper::ZooKeeperStore;
@@ -54,7 +55,7 @@ pub trait Lease: Send + Sync + 'static {
     fn create<'a>(&'a self, name: &'a str, value: &'a str) -> StoreFuture<'a, ()>;
 
     /// Creates an entry without a value that outlives all leases, and is listed with the lease 0. Does nothing if the
-    /// name exists. By default the entry ends with this lease.
+    /// name exists. By default the entry ends with this lease, and the other members then create the next one.
     fn create_permanent<'a>(&'a self, name: &'a str) -> StoreFuture<'a, ()> {
         self.create(name, "")
     }
@@ -92,7 +93,8 @@ pub enum StoreError {
     /// The store cannot be reached or has no quorum. A later attempt may succeed.
     #[error("the lease store is unavailable: {0}")]
     Unavailable(String),
-    /// The store refuses the request, for example for its credentials.
+    /// The store refuses the request, for example for its credentials. A store that is full fails grants and new
+    /// entries with this, and should go on renewing, listing, removing and revoking.
     #[error("the lease store has rejected the request: {0}")]
     Rejected(String),
     /// The address of the store is invalid.

@@ -12,8 +12,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct FencingToken {
+    /// The epoch.
     pub(crate) generation: u32,
-    /// The revision of the shard's entry in the lease store.
+    /// The revision of the owner's claim in the lease store.
     pub(crate) revision: u64,
     /// The number of the activation in that shard.
     pub(crate) activation: u64,

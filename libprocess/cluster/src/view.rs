@@ -1,214 +1,279 @@
 //! What the entries of the lease store say, and what a node must do about it. This module has no clock or I/O.
 //!
-//! | Entry | Value |
+//! | Entry | Meaning |
 //! |---|---|
-//! | `member-LEASE`, `client-LEASE` | the node's address and its number of shards |
-//! | `leaving-LEASE` | the same, from the start of a node's leave until it has delivered its messages |
-//! | `shard-NUMBER` | the same, of the owner |
+//! | `node-LEASE` | The node's address and [`Profile`]. It lasts as long as the lease. No other entry has a value. |
+//! | `member-LEASE` | The node takes its share of the keys. It resigns by removing this, which a full store allows. |
+//! | `leaving-LEASE` | The node has begun to leave, and has not yet delivered its messages. |
+//! | `claim-LEASE-SHARD` | The node is in the [queue](claims) of a shard, for all its kinds. |
+//! | `claim-LEASE-SHARD-KIND` | The same for one kind, which is named by its position in the profile. |
+//! | `epoch-NUMBER` | The greatest number is the epoch of new tokens. These entries are permanent. |
 
-use std::collections::{BTreeMap, BTreeSet};
+mod claims;
+mod epochs;
+mod profile;
+
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use crate::Member;
-use crate::placement::{ShardId, preferred_owner};
+pub(crate) use claims::{Claim, Held, Holding, Stance, Step};
+pub(crate) use epochs::Epochs;
+pub(crate) use profile::{Keying, Profile, Role};
+
+use crate::placement::{ShardId, Slot};
 use crate::store::Entry;
+use crate::{Error, Member};
 
-/// Whether a node hosts actors.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Role {
-    Member,
-    Client,
+pub(crate) fn node_entry_name(lease: u64) -> String {
+    format!("node-{lease:x}")
 }
 
-impl Role {
-    pub(crate) fn entry_name(self, lease: u64) -> String {
-        match self {
-            Self::Member => format!("member-{lease:x}"),
-            Self::Client => format!("client-{lease:x}"),
-        }
-    }
-}
-
-pub(crate) fn shard_entry_name(shard: ShardId) -> String {
-    format!("shard-{shard}")
+pub(crate) fn member_entry_name(lease: u64) -> String {
+    format!("member-{lease:x}")
 }
 
 pub(crate) fn leaving_entry_name(lease: u64) -> String {
     format!("leaving-{lease:x}")
 }
 
-pub(crate) fn entry_value(address: SocketAddr, shards: ShardId) -> String {
-    format!("{address} {shards}")
+pub(crate) fn epoch_entry_name(epoch: u32) -> String {
+    format!("epoch-{epoch}")
 }
 
-/// The node that has created an entry.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Holder {
+/// A node under one lease.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Peer {
     pub(crate) address: SocketAddr,
-    pub(crate) shards: ShardId,
     pub(crate) lease: u64,
-    pub(crate) revision: u64,
+    pub(crate) profile: Profile,
+    /// The revision of its `node` entry.
+    pub(crate) published: u64,
+    /// The revision of its `member` entry.
+    pub(crate) membership: Option<u64>,
+    /// The revision of its `leaving` entry.
+    pub(crate) leaving: Option<u64>,
 }
 
-impl Holder {
-    /// Further fields of the value are ignored.
-    fn of(entry: &Entry) -> Option<Self> {
-        let mut fields = entry.value.split(' ');
-        let (address, shards) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
-        Some(Self { address, shards, lease: entry.lease, revision: entry.revision })
+impl Peer {
+    pub(crate) fn claim_entry_name(&self, slot: &Slot) -> String {
+        let whole = format!("claim-{:x}-{}", self.lease, slot.shard);
+        match self.profile.kinds.keys().position(|kind| Some(kind) == slot.kind.as_ref()) {
+            Some(position) => format!("{whole}-{position}"),
+            None => whole,
+        }
+    }
+
+    /// Parses what follows `claim-` in the name of an entry.
+    fn claimed_slot(&self, name: &str) -> Option<Slot> {
+        let mut fields = name.split('-').skip(1);
+        let shard = fields.next()?.parse().ok()?;
+        let kind = match fields.next() {
+            Some(position) => Some(self.profile.kinds.keys().nth(position.parse().ok()?)?.clone()),
+            None => None,
+        };
+        Some(Slot { shard, kind })
     }
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct View {
-    /// The members and clients that have this node's number of shards, oldest first.
-    pub(crate) nodes: Vec<(Role, Holder)>,
-    pub(crate) owners: BTreeMap<ShardId, Holder>,
-    /// The revision at which each leaving node began to leave, by lease.
-    pub(crate) leaving: BTreeMap<u64, u64>,
-    /// The oldest entry of a node with another number of shards.
-    pub(crate) mismatch: Option<Holder>,
-}
-
-/// The state of a shard on this node.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Holding {
-    Serving,
-    HandingOver,
-    /// Its actors have stopped. They never start again under the same entry, whose removal may be on its way.
-    Released,
-}
-
-/// A step toward the placement that the members agree on.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Step {
-    /// Create the shard's entry.
-    Claim,
-    /// Start to serve under the entry with this revision.
-    Serve(u64),
-    HandOver,
-    /// Remove the entry with this revision.
-    Remove(u64),
-    /// The entry is gone, so stop at once.
-    Forget,
+    shards: ShardId,
+    /// The nodes that have this node's release and number of shards, by lease.
+    pub(crate) nodes: BTreeMap<u64, Peer>,
+    /// The queue of each shard, oldest first.
+    claims: BTreeMap<ShardId, Vec<Claim>>,
+    /// The other nodes: the revision of an entry, and what is wrong with it.
+    strangers: Vec<(u64, Error)>,
 }
 
 impl View {
     pub(crate) fn of(entries: &[Entry], shards: ShardId) -> Self {
-        let mut view = Self::default();
-        for (entry, holder) in entries.iter().filter_map(|entry| Some((entry, Holder::of(entry)?))) {
-            match entry.name.split_once('-') {
-                _ if holder.shards != shards => {
-                    view.mismatch = view.mismatch.into_iter().chain([holder]).min_by_key(|it| it.revision);
-                }
-                Some(("member", _)) => view.nodes.push((Role::Member, holder)),
-                Some(("client", _)) => view.nodes.push((Role::Client, holder)),
-                Some(("leaving", _)) => _ = view.leaving.insert(holder.lease, holder.revision),
-                Some(("shard", number)) => {
-                    view.owners.extend(number.parse().ok().map(|shard| (shard, holder)))
-                }
-                _ => {}
-            }
-        }
-        view.nodes.sort_by_key(|(_, holder)| holder.revision);
+        let mut view = Self { shards, ..Self::default() };
+        entries.iter().for_each(|entry| view.add_node(entry));
+        entries.iter().for_each(|entry| view.add_detail(entry));
+        view.claims.values_mut().for_each(|queue| queue.sort_by_key(|claim| claim.revision));
         view
     }
 
-    pub(crate) fn members(&self) -> impl Iterator<Item = Member> + Clone {
-        let members = self.nodes.iter().filter(|(role, _)| *role == Role::Member);
-        members.map(|(_, holder)| Member { address: holder.address, incarnation: holder.revision })
+    fn add_node(&mut self, entry: &Entry) {
+        let Some((address, profile)) = Profile::decode(&entry.value) else { return };
+        let error = match profile {
+            None => Error::ReleaseMismatch { other_node: address },
+            Some(Profile { shards, .. }) if shards != self.shards => {
+                Error::ShardCountMismatch { own: self.shards, other: shards, other_node: address }
+            }
+            Some(profile) => {
+                let lease = entry.lease;
+                let peer = Peer {
+                    address,
+                    lease,
+                    profile,
+                    published: entry.revision,
+                    membership: None,
+                    leaving: None,
+                };
+                self.nodes.insert(lease, peer);
+                return;
+            }
+        };
+        self.strangers.push((entry.revision, error));
     }
 
-    /// Returns the entry of the member or client with this lease.
-    pub(crate) fn node(&self, lease: u64) -> Option<&Holder> {
-        self.nodes.iter().map(|(_, holder)| holder).find(|holder| holder.lease == lease)
-    }
-
-    /// Returns whether another member is not leaving, or began to leave later than the node with this lease.
-    pub(crate) fn has_successor(&self, lease: u64) -> bool {
-        let began = |lease| self.leaving.get(&lease).copied().unwrap_or(u64::MAX);
-        self.nodes.iter().any(|(role, other)| *role == Role::Member && began(other.lease) > began(lease))
-    }
-
-    pub(crate) fn leases(&self) -> BTreeSet<u64> {
-        self.nodes
-            .iter()
-            .map(|(_, holder)| holder)
-            .chain(self.owners.values())
-            .map(|holder| holder.lease)
-            .collect()
-    }
-
-    /// Returns the next step of the node with this lease for a shard. `held` has the revision under which it last served.
-    pub(crate) fn step(&self, shard: ShardId, lease: u64, held: Option<(u64, Holding)>) -> Option<Step> {
-        let own = self.nodes.iter().find(|(role, holder)| *role == Role::Member && holder.lease == lease);
-        let preferred = preferred_owner(shard, self.members().map(|member| member.address));
-        let is_wanted = own.is_some_and(|(_, own)| Some(own.address) == preferred);
-        let owner = self.owners.get(&shard);
-        let revision = owner.filter(|owner| owner.lease == lease).map(|owner| owner.revision);
-        match (held, revision) {
-            (Some((served, _)), _) if Some(served) != revision => Some(Step::Forget),
-            (Some((_, Holding::Serving)), _) => (!is_wanted).then_some(Step::HandOver),
-            (Some((_, Holding::HandingOver)), _) => None,
-            (Some((served, Holding::Released)), _) => Some(Step::Remove(served)),
-            (None, Some(revision)) if is_wanted => Some(Step::Serve(revision)),
-            (None, Some(revision)) => Some(Step::Remove(revision)),
-            (None, None) => (is_wanted && owner.is_none()).then_some(Step::Claim),
+    fn add_detail(&mut self, entry: &Entry) {
+        let Some(peer) = self.nodes.get_mut(&entry.lease) else { return };
+        match entry.name.split_once('-') {
+            Some(("member", _)) => peer.membership = Some(entry.revision),
+            Some(("leaving", _)) => peer.leaving = Some(entry.revision),
+            Some(("claim", name)) => {
+                if let Some(slot) = peer.claimed_slot(name) {
+                    let queue = self.claims.entry(slot.shard).or_default();
+                    queue.push(Claim { slot, lease: entry.lease, revision: entry.revision });
+                }
+            }
+            _ => {}
         }
+    }
+
+    /// Fails if the node with this lease cannot share a cluster with one that was there before it.
+    pub(crate) fn check_compatible(&self, lease: u64, own: &Profile) -> Result<(), Error> {
+        let published = self.nodes.get(&lease).map_or(u64::MAX, |own| own.published);
+        let other_databases = self.nodes.values().filter_map(|peer| {
+            let (own, other) = own.state_store.as_ref().zip(peer.profile.state_store.as_ref())?;
+            let error = || Error::StateStoreMismatch {
+                own: own.clone(),
+                other: other.clone(),
+                other_node: peer.address,
+            };
+            (own != other).then(|| (peer.published, error()))
+        });
+        let conflicts = self.strangers.iter().cloned().chain(other_databases);
+        let oldest =
+            conflicts.filter(|(revision, _)| *revision < published).min_by_key(|(revision, _)| *revision);
+        oldest.map_or(Ok(()), |(_, error)| Err(error))
+    }
+
+    /// Returns the nodes that take their share of the keys.
+    pub(crate) fn member_nodes(&self) -> impl Iterator<Item = &Peer> + Clone {
+        self.nodes.values().filter(|peer| peer.membership.is_some())
+    }
+
+    /// Returns the members, oldest first.
+    pub(crate) fn members(&self) -> Vec<Member> {
+        let member = |peer: &Peer| Some(Member { address: peer.address, incarnation: peer.membership? });
+        let mut members: Vec<_> = self.nodes.values().filter_map(member).collect();
+        members.sort_unstable();
+        members
+    }
+
+    /// Returns the members to one of which the node with this lease must prove that it is reachable.
+    pub(crate) fn witnesses(&self, lease: u64) -> Vec<&Peer> {
+        let own = self.nodes.get(&lease).and_then(|own| own.membership).unwrap_or(u64::MAX);
+        self.member_nodes().filter(|peer| peer.membership < Some(own)).collect()
+    }
+
+    /// Returns whether another member is not leaving, or began to leave later than the node with this lease. A node
+    /// that could not announce its leave counts as the first.
+    pub(crate) fn has_successor(&self, lease: u64) -> bool {
+        let began = self.nodes.get(&lease).and_then(|own| own.leaving);
+        let mut others = self.member_nodes().filter(|other| other.lease != lease);
+        others.any(|other| other.leaving.is_none() || other.leaving > began)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
-    fn view(entries: &[(&str, &str, u64)]) -> View {
-        let entry = |((name, value, lease), revision): (&(&str, &str, u64), u64)| Entry {
-            name: (*name).to_owned(),
-            value: (*value).to_owned(),
-            lease: *lease,
-            revision,
-        };
-        View::of(&Vec::from_iter(entries.iter().zip(1..).map(entry)), 1)
+    /// The entries of a cluster with one shard.
+    #[derive(Default)]
+    pub(super) struct Store {
+        pub(super) entries: Vec<Entry>,
+        revision: u64,
     }
 
-    const OWN: &str = "10.0.0.1:1 1";
-
-    #[test]
-    fn shard_is_served_only_under_an_entry_of_the_own_lease() {
-        let member = ("member-7", OWN, 7);
-        assert_eq!(view(&[member]).step(0, 7, None), Some(Step::Claim));
-        assert_eq!(view(&[("client-7", OWN, 7)]).step(0, 7, None), None);
-        assert_eq!(view(&[member, ("shard-0", OWN, 6)]).step(0, 7, None), None);
-        let owned = view(&[member, ("shard-0", OWN, 7)]);
-        assert_eq!(owned.step(0, 7, None), Some(Step::Serve(2)));
-        assert_eq!(owned.step(0, 7, Some((2, Holding::Serving))), None);
-        assert_eq!(owned.step(0, 7, Some((2, Holding::Released))), Some(Step::Remove(2)));
-        assert_eq!(owned.step(0, 7, Some((1, Holding::Serving))), Some(Step::Forget));
-        assert_eq!(view(&[member]).step(0, 7, Some((2, Holding::Serving))), Some(Step::Forget));
+    pub(super) fn address(lease: u64) -> SocketAddr {
+        SocketAddr::from(([10, 0, 0, lease as u8], 5050))
     }
 
-    #[test]
-    fn node_that_is_no_member_hands_over_before_it_removes_the_entry() {
-        let leaving = view(&[("shard-0", OWN, 7)]);
-        assert_eq!(leaving.step(0, 7, Some((1, Holding::Serving))), Some(Step::HandOver));
-        assert_eq!(leaving.step(0, 7, Some((1, Holding::HandingOver))), None);
-        assert_eq!(leaving.step(0, 7, None), Some(Step::Remove(1)));
+    pub(super) fn profile(kinds: &[&str]) -> Profile {
+        let kinds = kinds.iter().map(|kind| ((*kind).to_owned(), Keying::Keyed)).collect();
+        Profile { role: Role::Member, shards: 1, lease_ttl: Duration::from_secs(1), kinds, state_store: None }
+    }
+
+    impl Store {
+        pub(super) fn create(&mut self, name: String, value: &str, lease: u64) {
+            self.revision += 1;
+            self.entries.push(Entry { name, value: value.to_owned(), lease, revision: self.revision });
+        }
+
+        pub(super) fn remove(&mut self, name: &str) {
+            self.entries.retain(|entry| entry.name != name);
+        }
+
+        pub(super) fn add_member(&mut self, lease: u64, address: SocketAddr, profile: &Profile) {
+            self.create(node_entry_name(lease), &profile.encode(address), lease);
+            self.create(member_entry_name(lease), "", lease);
+        }
+
+        pub(super) fn view(&self) -> View {
+            View::of(&self.entries, 1)
+        }
+    }
+
+    fn members(count: u64) -> Store {
+        let mut store = Store::default();
+        (1..=count).for_each(|lease| store.add_member(lease, address(lease), &profile(&[])));
+        store
     }
 
     #[test]
     fn only_the_member_that_leaves_last_has_no_successor() {
-        let nodes = [("member-1", OWN, 1), ("member-2", OWN, 2), ("client-3", OWN, 3), ("leaving-2", OWN, 2)];
-        assert!(view(&nodes).has_successor(2));
-        let both = view(&[&nodes[..], &[("leaving-1", OWN, 1)]].concat());
-        assert_eq!([1, 2].map(|lease| both.has_successor(lease)), [false, true]);
+        let mut store = members(2);
+        store.create(leaving_entry_name(2), "", 2);
+        assert!(store.view().has_successor(2));
+        store.create(leaving_entry_name(1), "", 1);
+        assert_eq!([1, 2].map(|lease| store.view().has_successor(lease)), [false, true]);
     }
 
     #[test]
-    fn foreign_entries_are_ignored_and_another_shard_count_is_reported() {
-        let seen =
-            view(&[("other", "x", 1), ("member-2", "10.0.0.2:1 9", 2), ("member-3", "10.0.0.3:1 1 more", 3)]);
-        assert_eq!(seen.members().count(), 1);
-        assert_eq!(seen.mismatch.map(|holder| holder.shards), Some(9));
+    fn only_older_members_are_witnesses() {
+        let view = members(2).view();
+        assert_eq!([1, 2, 3].map(|lease| view.witnesses(lease).len()), [0, 1, 2]);
+    }
+
+    #[test]
+    fn later_of_two_incompatible_nodes_gives_way() {
+        let own = Profile { state_store: Some("a".to_owned()), ..profile(&[]) };
+        let other_node = address(2);
+        for (value, error) in [
+            (format!("{other_node} 1"), Error::ReleaseMismatch { other_node }),
+            (format!("{other_node} 0 unknown"), Error::ReleaseMismatch { other_node }),
+            (
+                Profile { shards: 9, ..own.clone() }.encode(other_node),
+                Error::ShardCountMismatch { own: 1, other: 9, other_node },
+            ),
+            (
+                Profile { state_store: Some("b".to_owned()), ..own.clone() }.encode(other_node),
+                Error::StateStoreMismatch { own: "a".to_owned(), other: "b".to_owned(), other_node },
+            ),
+        ] {
+            let mut store = Store::default();
+            store.add_member(1, address(1), &own);
+            store.create(node_entry_name(2), &value, 2);
+            assert_eq!(store.view().check_compatible(1, &own), Ok(()));
+            assert_eq!(store.view().check_compatible(3, &own), Err(error));
+        }
+    }
+
+    #[test]
+    fn foreign_and_malformed_entries_are_ignored() {
+        let mut store = members(1);
+        for name in ["other", "claim-1", "claim-1-x", "claim-1-0-7", "claim-1-70000"] {
+            store.create(name.to_owned(), "x", 1);
+        }
+        store.create("claim-2-0".to_owned(), "", 2);
+        assert_eq!(store.view(), members(1).view());
     }
 }

@@ -13,6 +13,7 @@ mod etcd;
 mod faults;
 mod fixture;
 mod handover;
+mod membership;
 mod metrics;
 #[cfg(unix)]
 mod processes;

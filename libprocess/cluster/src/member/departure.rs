@@ -12,6 +12,7 @@ use libprocess::{Context, Failure, Process};
 
 use crate::Error;
 use crate::shared::{Phase, Shared};
+use crate::store::StoreError;
 use crate::view::Role;
 
 #[derive(Default)]
@@ -22,15 +23,59 @@ pub(crate) struct Departure {
     drained: Option<BoxFuture<'static, ()>>,
     /// Whether something waits for the end of the leave.
     pub(super) is_end_awaited: bool,
-    /// Whether the node is stopping its actors, so that it cannot serve other nodes any longer.
-    pub(super) is_node_stopping: bool,
-    /// Whether the last member has finished waiting for its own work.
-    pub(super) is_settled: bool,
-    /// Whether the node has removed its own entry, and has begun to hand over all shards.
-    pub(super) has_resigned: bool,
+    pub(super) shutdown: Shutdown,
+    pub(super) stage: Stage,
     /// The number of handovers that wait for requests in flight.
     pub(crate) draining_shards: usize,
-    pub(super) is_handed_over: bool,
+    /// Why the latest leave was called off.
+    refusal: Option<StoreError>,
+}
+
+/// How far a graceful shutdown of the node has come.
+#[derive(Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Shutdown {
+    #[default]
+    NotBegun,
+    HandingOver,
+    /// The node cannot serve other nodes any longer.
+    StoppingActors,
+}
+
+/// How far a leave has come. It skips stages, but never goes back.
+#[derive(Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Stage {
+    #[default]
+    Serving,
+    /// The last member waits for its own work.
+    Settling,
+    Settled,
+    /// The node takes no further keys, and waits for its successors to claim the ones that it has.
+    Resigned,
+    /// It has begun to hand over all shards.
+    Stopping,
+    HandedOver,
+}
+
+pub(super) fn reach(shared: &Shared, stage: Stage) {
+    shared.departure.update(|departure| departure.stage = departure.stage.max(stage));
+}
+
+/// Fails the leave, so that the node stays a member. Returns `false` if it is too late for that.
+pub(super) fn call_off(shared: &Shared, refusal: &StoreError) -> bool {
+    shared.departure.update(|departure| {
+        if departure.shutdown != Shutdown::NotBegun || departure.stage != Stage::Serving {
+            return false;
+        }
+        departure.earlier_losses = None;
+        departure.is_end_awaited = false;
+        departure.refusal = Some(refusal.clone());
+        shared.phase.update(|phase| {
+            if *phase == Phase::Leaving {
+                *phase = Phase::Joined;
+            }
+        });
+        true
+    })
 }
 
 /// What a node has lost up to some moment. A leave reports what is lost after its start.
@@ -63,7 +108,7 @@ impl Losses {
         let shards = Self::of(shared).shards - self.shards;
         if shards > 0 {
             return Err(Error::UncleanLeave(format!(
-                "it has lost {shards} shards, whose actors were terminated without their stop hooks"
+                "it has lost {shards} shards before it could hand them over"
             )));
         }
         let actors = Self::of(shared).actors - self.actors;
@@ -88,7 +133,7 @@ impl Process for Guard {
     const ID_PREFIX: &'static str = "cluster";
 
     async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
-        self.0.departure.update(|departure| departure.is_node_stopping = true);
+        self.0.departure.update(|departure| departure.shutdown = Shutdown::StoppingActors);
         Ok(finish(&self.0).await?)
     }
 
@@ -109,10 +154,13 @@ pub(crate) async fn hand_over_for_shutdown(shared: Weak<Shared>, drained: BoxFut
         return;
     }
     Losses::before_leaving(&shared);
-    shared.departure.update(|departure| departure.drained = Some(drained));
+    shared.departure.update(|departure| {
+        departure.shutdown = departure.shutdown.max(Shutdown::HandingOver);
+        departure.drained = Some(drained);
+    });
     flush_while_serving(&shared).await;
-    begin(&shared);
-    let handed_over = pin!(shared.departure.wait_until(|departure| departure.is_handed_over));
+    begin(&shared, |_| ());
+    let handed_over = pin!(shared.departure.wait_until(|departure| departure.stage == Stage::HandedOver));
     select(handed_over, pin!(shared.phase.wait_until(Phase::has_ended))).await;
 }
 
@@ -127,7 +175,7 @@ pub(super) async fn settle(shared: &Shared) {
 /// Lets the last member finish its own work before it stops its actors.
 pub(super) async fn settle_as_last_member(shared: Arc<Shared>) {
     settle(&shared).await;
-    shared.departure.update(|departure| departure.is_settled = true);
+    reach(&shared, Stage::Settled);
     shared.refresh.notify_one();
 }
 
@@ -138,10 +186,14 @@ async fn flush_while_serving(shared: &Shared) {
     }
 }
 
-fn begin(shared: &Shared) {
-    let before = shared.phase.update(|phase| match phase {
-        Phase::Leaving | Phase::Ended(_) => phase.clone(),
-        _ => std::mem::replace(phase, Phase::Leaving),
+/// Applies `change` and enters the phase in one step, so that a leave is called off either before or after both.
+fn begin(shared: &Shared, change: impl FnOnce(&mut Departure)) {
+    let before = shared.departure.update(|departure| {
+        change(departure);
+        shared.phase.update(|phase| match phase {
+            Phase::Leaving | Phase::Ended(_) => phase.clone(),
+            _ => std::mem::replace(phase, Phase::Leaving),
+        })
     });
     if before == Phase::New {
         shared.end(Ok(()));
@@ -152,14 +204,13 @@ fn begin(shared: &Shared) {
 async fn finish(shared: &Shared) -> Result<(), Error> {
     // A node that could not join has nothing to hand over.
     let Some(losses) = Losses::before_leaving(shared) else { return Ok(()) };
-    shared.departure.update(|departure| departure.is_end_awaited = true);
-    begin(shared);
-    let outcome = shared
-        .phase
-        .wait_for(|phase| if let Phase::Ended(outcome) = phase { Some(outcome.clone()) } else { None })
-        .await;
-    match outcome {
-        Err(error @ Error::UncleanLeave(_)) => Err(error),
-        _ => losses.check_none_since(shared),
+    begin(shared, |departure| departure.is_end_awaited = true);
+    match shared.phase.wait_for(|phase| (*phase != Phase::Leaving).then(|| phase.clone())).await {
+        Phase::Ended(Err(error @ Error::UncleanLeave(_))) => Err(error),
+        Phase::Ended(_) => losses.check_none_since(shared),
+        _ => {
+            let refusal = shared.departure.read(|departure| departure.refusal.clone());
+            Err(refusal.map_or(Error::Stopped, Error::LeaveRefused))
+        }
     }
 }

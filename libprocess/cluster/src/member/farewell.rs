@@ -6,9 +6,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::{join, join_all, select};
 
-use super::{Term, departure};
+use super::Term;
+use super::departure::{self, Stage};
 use crate::envelope::REFRESH;
-use crate::routes::router_of;
+use crate::routes::router_at;
 use crate::shared::Shared;
 use crate::view::{Role, View, leaving_entry_name};
 
@@ -21,18 +22,25 @@ pub(super) fn ask_to_refresh(
     term: &Term,
     view: &View,
 ) -> impl Future<Output = bool> + use<> {
-    let others = view.nodes.iter().filter(|(_, holder)| holder.lease != term.lease_id());
-    let (members, clients): (Vec<_>, Vec<_>) = others.partition(|(role, _)| *role == Role::Member);
-    let routers =
-        members.iter().map(|(_, holder)| router_of(&shared.node, holder).with_timeout(term.interval()));
+    let members = view.member_nodes().filter(|member| member.lease != term.lease_id());
+    let routers = members.map(|member| router_at(&shared.node, member.address).with_timeout(term.interval()));
     let asks: Vec<_> = routers.map(|router| router.ask_raw(REFRESH, Bytes::new())).collect();
-    let has_clients = !clients.is_empty();
+    let has_clients = has_clients(term, view);
     async move { join_all(asks).await.iter().all(Result::is_ok) && !has_clients }
+}
+
+/// Returns whether there are clients that list the store only at their usual interval.
+fn has_clients(term: &Term, view: &View) -> bool {
+    let mut others = view.nodes.values().filter(|other| other.lease != term.lease_id());
+    others.any(|other| other.profile.role == Role::Client && other.leaving.is_none())
 }
 
 /// Lets the last member go once only stop hooks remain here. Its own would otherwise have to wait for them.
 pub(super) async fn release_last_member(shared: &Shared, term: &Term) {
-    shared.departure.wait_until(|departure| departure.has_resigned && departure.draining_shards == 0).await;
+    shared
+        .departure
+        .wait_until(|departure| departure.stage >= Stage::Stopping && departure.draining_shards == 0)
+        .await;
     departure::settle(shared).await;
     remove_leaving_entry(shared, term).await;
 }
@@ -42,7 +50,7 @@ pub(super) async fn say(shared: &Shared, term: &Term) {
     let Shared { departure, outbox, routes, .. } = shared;
     let lingering = async {
         let view = current_view(shared);
-        if !view.nodes.is_empty() {
+        if view.member_nodes().next().is_some() || has_clients(term, &view) {
             let are_all_informed = ask_to_refresh(shared, term, &view).await;
             term.sleep(if are_all_informed { LINGER } else { LINGER + term.interval() }).await;
         }
@@ -55,7 +63,7 @@ pub(super) async fn say(shared: &Shared, term: &Term) {
         join(outbox.flush(shared), outbox.wait_for_asks(shared)).await;
     });
     // Without a member, no request of this node can succeed.
-    let no_members = pin!(routes.wait_until(|routes| routes.view().members().next().is_none()));
+    let no_members = pin!(routes.wait_until(|routes| routes.view().member_nodes().next().is_none()));
     join(lingering, select(sending, no_members)).await;
     outbox.close();
     remove_leaving_entry(shared, term).await;
@@ -68,9 +76,9 @@ fn current_view(shared: &Shared) -> View {
 /// If this fails, the entry ends with the lease.
 async fn remove_leaving_entry(shared: &Shared, term: &Term) {
     let view = current_view(shared);
-    let Some(revision) = view.leaving.get(&term.lease_id()) else { return };
+    let Some(revision) = view.nodes.get(&term.lease_id()).and_then(|own| own.leaving) else { return };
     let name = leaving_entry_name(term.lease_id());
-    if term.call(term.lease.remove(&name, *revision)).await.is_ok() {
+    if term.call(term.lease.remove(&name, revision)).await.is_ok() {
         shared.node.clock().timeout(LINGER, ask_to_refresh(shared, term, &view)).await;
     }
 }

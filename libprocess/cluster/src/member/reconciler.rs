@@ -2,21 +2,27 @@
 
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::{Either, select};
-use futures::{StreamExt, stream};
-use tracing::{debug, info};
+use libprocess::Time;
+use tracing::{debug, info, warn};
 
+use super::Term;
+use super::admission::Admission;
+use super::departure::{self, Stage};
 use super::farewell::{self, ask_to_refresh};
-use super::{Term, departure};
+use super::resignation::Resignation;
+use super::writer::{Change, Writer};
 use crate::Error;
-use crate::placement::{ShardId, Slot};
 use crate::shard::Shard;
 use crate::shared::{Phase, Shared};
-use crate::store::StoreError;
-use crate::view::{Holding, Role, Step, View, entry_value, leaving_entry_name, shard_entry_name};
+use crate::store::{Entry, StoreError};
+use crate::view::{
+    Claim, Epochs, Held, Holding, Role, Stance, Step, View, epoch_entry_name, leaving_entry_name,
+};
 
 /// The least time between two listings.
 const LISTING_GAP: Duration = Duration::from_millis(10);
@@ -25,37 +31,46 @@ const LISTING_GAP: Duration = Duration::from_millis(10);
 /// that an owner has left while that one still lingers.
 const RESIGNED_INTERVAL: Duration = Duration::from_millis(40);
 
-/// The number of changes that are sent to the store at once.
-const CONCURRENT_CHANGES: usize = 32;
-
 pub(super) struct Reconciler<'a> {
     shared: &'a Arc<Shared>,
     term: &'a Arc<Term>,
-    /// Whether the node's own entry has been seen.
-    has_entered: bool,
-    /// Whether the other members have yet to be told of a change.
-    has_news: bool,
-    /// Whether the node, as the last member, has begun to wait for its own work.
-    has_begun_settling: bool,
-}
-
-/// A write to the store.
-enum Change {
-    Create(String),
-    Remove(String, u64),
+    epochs: &'a mut Epochs,
+    writer: Writer<'a>,
+    admission: Admission<'a>,
+    resignation: Resignation<'a>,
+    /// The term's doubts at the last listing, if there was one.
+    doubts: Option<u64>,
+    /// The claims whose removal may be on its way.
+    withdrawn: Vec<Claim>,
+    /// Since when no pass has succeeded.
+    failing_since: Option<Time>,
 }
 
 /// What follows a pass.
 enum Next {
     Wait,
     Repeat,
-    /// The node is leaving, and has no entry left.
+    /// The node is leaving, and has no claim left.
     Finish,
 }
 
+fn claim_of(shard: &Shard) -> Claim {
+    Claim { slot: shard.slot.clone(), lease: shard.term.lease_id(), revision: shard.revision }
+}
+
 impl<'a> Reconciler<'a> {
-    pub(super) fn new(shared: &'a Arc<Shared>, term: &'a Arc<Term>) -> Self {
-        Self { shared, term, has_entered: false, has_news: false, has_begun_settling: false }
+    pub(super) fn new(shared: &'a Arc<Shared>, term: &'a Arc<Term>, epochs: &'a mut Epochs) -> Self {
+        Self {
+            shared,
+            term,
+            epochs,
+            writer: Writer::new(shared, term),
+            admission: Admission::new(shared, term),
+            resignation: Resignation::new(shared, term),
+            doubts: None,
+            withdrawn: Vec::new(),
+            failing_since: None,
+        }
     }
 
     /// Returns `Ok` once the node has left, and an error if the lease is of no more use.
@@ -68,11 +83,25 @@ impl<'a> Reconciler<'a> {
     }
 
     async fn reconcile(mut self) -> Result<(), Error> {
-        while !matches!(self.step().await?, Next::Finish) {}
-        self.shared.departure.update(|departure| departure.is_handed_over = true);
+        loop {
+            match self.pass().await {
+                Ok(next) => {
+                    self.failing_since = None;
+                    match next {
+                        Next::Wait => self.wait().await,
+                        Next::Repeat => self.term.sleep(LISTING_GAP).await,
+                        Next::Finish => break,
+                    }
+                }
+                Err(Error::Store(error)) => self.endure(error).await?,
+                Err(error) => return Err(error),
+            }
+        }
+        departure::reach(self.shared, Stage::HandedOver);
         // The node still follows the owners, for the messages that its stop hooks have queued.
         let following = async {
-            while self.list().await.is_ok() || self.term.is_valid() {
+            loop {
+                let _ = self.list().await;
                 self.wait().await;
             }
         };
@@ -80,162 +109,208 @@ impl<'a> Reconciler<'a> {
         Ok(())
     }
 
-    async fn step(&mut self) -> Result<Next, Error> {
-        let next = match self.pass().await {
-            Err(Error::Store(error @ StoreError::Unavailable(_))) => {
-                debug!(%error, "failed to read or change the lease store");
-                self.stop_actors_if_leaving();
-                self.term.sleep(self.term.ttl / 20).await;
-                Next::Repeat
-            }
-            outcome => outcome?,
+    /// Waits for the next attempt after a failure of the store, or returns the failure if it ends the term.
+    async fn endure(&mut self, error: StoreError) -> Result<(), StoreError> {
+        self.shared.metrics.store_errors.inc();
+        let now = self.shared.node.now();
+        let failing_for = now - *self.failing_since.get_or_insert(now);
+        let phase = self.shared.phase.read(Phase::clone);
+        let is_final = match (&error, &phase) {
+            (StoreError::Expired, _) => true,
+            (StoreError::Unavailable(_), Phase::Joined) => false,
+            (StoreError::Unavailable(_), _) => failing_for > self.term.ttl,
+            (_, Phase::Joined) => self.term.has_lapsed() || failing_for > self.term.ttl,
+            _ => true,
         };
-        match next {
-            Next::Wait => self.wait().await,
-            Next::Repeat => self.term.sleep(LISTING_GAP).await,
-            Next::Finish => {}
+        if is_final {
+            return Err(error);
         }
-        Ok(next)
+        debug!(%error, "failed to read or change the lease store");
+        if phase == Phase::Leaving {
+            // Without the store, the actors can at least save before the lease ends.
+            super::shards(self.shared).iter().for_each(|shard| shard.hand_over(self.shared));
+        }
+        self.term.sleep(self.term.ttl / 20).await;
+        Ok(())
     }
 
     async fn wait(&self) {
         self.term.sleep(LISTING_GAP).await;
-        let has_resigned = self.shared.departure.read(|departure| departure.has_resigned);
-        let interval =
-            if has_resigned { self.term.interval().min(RESIGNED_INTERVAL) } else { self.term.interval() };
+        let interval = if self.resignation.has_resigned() {
+            self.term.interval().min(RESIGNED_INTERVAL)
+        } else {
+            self.admission.retry_delay().unwrap_or(self.term.interval())
+        };
         self.shared.node.clock().timeout(interval, self.shared.refresh.notified()).await;
     }
 
-    async fn list(&self) -> Result<View, StoreError> {
+    async fn list(&self) -> Result<(Vec<Entry>, View), StoreError> {
         let Shared { node, routes, refresh_requests, settings, .. } = &**self.shared;
         let waiting = std::mem::take(&mut *refresh_requests.lock());
-        let view = View::of(&self.term.call(self.term.lease.list()).await?, settings.shards);
+        let entries = self.term.call(self.term.lease.list()).await?;
+        let view = View::of(&entries, settings.shards);
         for is_lost in routes.update(|routes| routes.set_view(node, &view)) {
             let grace_period = node.clock().sleep(self.term.interval());
             grace_period.on_any(move |_| is_lost.update(|is_lost| *is_lost = true));
         }
         waiting.into_iter().for_each(|request| request.reply(Bytes::new()));
-        Ok(view)
+        Ok((entries, view))
     }
 
     async fn pass(&mut self) -> Result<Next, Error> {
-        let view = self.list().await?;
-        if std::mem::take(&mut self.has_news) {
+        let doubts = self.term.doubts();
+        let (entries, view) = self.list().await?;
+        if self.writer.take_news() {
             self.shared.node.run(ask_to_refresh(self.shared, self.term, &view));
         }
-        let is_leaving = self.shared.phase.read(|phase| *phase == Phase::Leaving);
-        let mut changes = Vec::from_iter(self.own_change(&view, is_leaving)?);
-        if changes.is_empty() {
-            let shards = 0..self.shared.settings.shards;
-            changes.extend(shards.filter_map(|shard| self.take_step(&view, shard)));
-            self.shared.tend_singletons();
-            if is_leaving && view.node(self.term.lease_id()).is_none() {
-                self.shared.departure.update(|departure| departure.has_resigned = true);
-            }
+        self.observe_epoch(&entries, doubts);
+        let held = self.check_entries(&view)?;
+        let is_serving = held.iter().any(|held| held.holding == Holding::Serving);
+        if self.epochs.missing().is_none() || self.writer.refusal().is_some() {
+            self.term.confirm(doubts, self.epochs.listed());
+        } else {
+            self.term.suspend();
         }
-        if !changes.is_empty() {
-            self.has_news = true;
-            self.apply(changes).await?;
+
+        if self.shared.phase.read(|phase| *phase == Phase::Leaving) {
+            self.resignation.advance(&view, is_serving, &mut self.writer).await?;
+        } else {
+            self.admission.advance(&view, &mut self.writer).await?;
+            self.withdraw_leave(&view).await?;
+        }
+        if self.admission.is_proven_member() {
+            self.raise_epoch(&entries, doubts).await?;
+        }
+        let stance = self.resignation.stance(&view, is_serving, &self.writer).unwrap_or_else(|| {
+            let is_ready = self.admission.is_admitted() && self.epochs.is_sufficient();
+            if is_ready { Stance::Active } else { Stance::Paused }
+        });
+        let steps = view.steps(self.term.lease_id(), stance, &held);
+        let changes: Vec<_> = steps.into_iter().filter_map(|step| self.take_step(&view, step)).collect();
+        if self.term.is_valid() {
+            self.shared.tend_singletons();
+        }
+        let shards = super::shards(self.shared);
+        if self.resignation.has_resigned() && shards.iter().all(|shard| shard.holding() != Holding::Serving) {
+            departure::reach(self.shared, Stage::Stopping);
+        }
+        self.writer.apply(changes).await?;
+        self.conclude(&view)
+    }
+
+    fn conclude(&self, view: &View) -> Result<Next, Error> {
+        if self.writer.has_news() {
             return Ok(Next::Repeat);
         }
-        if self.has_entered && self.shared.phase.update(Phase::finish_joining) {
-            info!(members = view.members().count(), "joined the cluster");
+        let has_claims = view.claims().any(|claim| claim.lease == self.term.lease_id());
+        if self.resignation.has_resigned() {
+            let is_done = !has_claims && self.shared.shards.read().is_empty();
+            return Ok(if is_done { Next::Finish } else { Next::Wait });
         }
-        let has_entry = view.node(self.term.lease_id()).is_some() || !self.shared.shards.read().is_empty();
-        Ok(if is_leaving && !has_entry { Next::Finish } else { Next::Wait })
-    }
-
-    /// Returns the change of the node's own entry, which comes before those of shards.
-    fn own_change(&mut self, view: &View, is_leaving: bool) -> Result<Option<Change>, Error> {
-        let own = view.node(self.term.lease_id());
-        let name = self.shared.settings.role.entry_name(self.term.lease_id());
-        // Of two nodes that join at once, the later one gives way.
-        if let Some(other) =
-            view.mismatch.filter(|other| own.is_none_or(|own| other.revision < own.revision) && !is_leaving)
+        // Others may be handing over to a node that has some of its claims, so that one stays.
+        if let Some(refusal) = self.writer.refusal()
+            && !has_claims
+            && self.shared.phase.read(|phase| *phase == Phase::Joining)
         {
-            let own = self.shared.settings.shards;
-            return Err(Error::ShardCountMismatch { own, other: other.shards, other_node: other.address });
+            return Err(refusal.clone().into());
         }
-        self.has_entered |= own.is_some();
-        match own {
-            Some(_) if !is_leaving => Ok(None),
-            Some(own) if !view.leaving.contains_key(&own.lease) => {
-                Ok(Some(Change::Create(leaving_entry_name(own.lease))))
-            }
-            Some(_) if self.must_stay(view) => Ok(None),
-            Some(own) => Ok(Some(Change::Remove(name, own.revision))),
-            None if is_leaving => Ok(None),
-            None if self.has_entered => Err(StoreError::Expired.into()),
-            None => Ok(Some(Change::Create(name))),
+        if self.admission.is_admitted() && self.shared.phase.update(Phase::finish_joining) {
+            info!(members = view.member_nodes().count(), "joined the cluster");
         }
+        Ok(Next::Wait)
     }
 
-    /// Returns whether the node is the last member, and the tells of a leaving node still need an owner.
-    fn must_stay(&mut self, view: &View) -> bool {
-        let is_stopping = self.shared.departure.read(|departure| departure.is_node_stopping);
-        if is_stopping
-            || self.shared.settings.role == Role::Client
-            || view.has_successor(self.term.lease_id())
-        {
-            return false;
-        }
-        let are_others_leaving = view.leaving.len() > 1;
-        if are_others_leaving {
-            return true;
-        }
-        if !std::mem::replace(&mut self.has_begun_settling, true) {
-            self.shared.node.run(departure::settle_as_last_member(Arc::clone(self.shared)));
-        }
-        !self.shared.departure.read(|departure| departure.is_settled)
-    }
-
-    /// Takes the next step for a shard, or returns it if it is a write.
-    fn take_step(&self, view: &View, id: ShardId) -> Option<Change> {
-        let shard = self.shared.shards.read().get(&Slot::whole(id)).cloned();
-        let held = shard.as_ref().map(|shard| (shard.revision, shard.holding()));
-        match view.step(id, self.term.lease_id(), held)? {
-            Step::Claim => return Some(Change::Create(shard_entry_name(id))),
-            Step::Remove(revision) => return Some(Change::Remove(shard_entry_name(id), revision)),
-            Step::Serve(revision) => {
-                let shard = Shard::new(Slot::whole(id), revision, self.term);
-                self.shared.shards.write().insert(Slot::whole(id), shard);
-            }
-            Step::HandOver => shard?.hand_over(self.shared),
-            Step::Forget => {
-                let shard = shard?;
-                shard.lose(self.shared);
-                if shard.holding() == Holding::Released {
-                    self.shared.shards.write().remove(&shard.slot);
-                    return self.take_step(view, id);
-                }
+    /// Returns the claims that the node has acted on. Fails if one that still has actors, or another entry, is gone.
+    fn check_entries(&mut self, view: &View) -> Result<Vec<Held>, StoreError> {
+        self.admission.check_entries(view, self.resignation.has_resigned())?;
+        self.withdrawn.retain(|claim| view.has_claim(claim));
+        let withdrawn = self.withdrawn.iter().cloned();
+        let mut held: Vec<_> = withdrawn.map(|claim| Held { claim, holding: Holding::Released }).collect();
+        for shard in super::shards(self.shared) {
+            let (claim, holding) = (claim_of(&shard), shard.holding());
+            let is_gone = !view.has_claim(&claim);
+            if is_gone && holding == Holding::Released {
+                self.shared.shards.write().remove(&claim.slot);
+            } else if is_gone && Arc::ptr_eq(&shard.term, self.term) {
+                return Err(StoreError::Expired);
+            } else {
+                held.push(Held { claim, holding });
             }
         }
-        None
+        Ok(held)
     }
 
-    /// Without the store, the actors can at least save before the lease ends.
-    fn stop_actors_if_leaving(&self) {
-        if self.shared.phase.read(|phase| *phase == Phase::Leaving) {
-            let shards: Vec<_> = self.shared.shards.read().values().cloned().collect();
-            shards
-                .into_iter()
-                .filter(|shard| shard.holding() == Holding::Serving)
-                .for_each(|shard| shard.hand_over(self.shared));
+    /// Decides whether a listing calls for a greater epoch.
+    fn observe_epoch(&mut self, entries: &[Entry], doubts: u64) {
+        let Shared { node, settings, least_epoch, .. } = &**self.shared;
+        let seconds =
+            u32::try_from(node.clock().now_counting_suspends().as_secs().max(0)).unwrap_or(u32::MAX);
+        let floor = seconds.max(settings.generation).max(least_epoch.load(Ordering::SeqCst));
+        let has_gone_back = self.epochs.observe(entries);
+        if has_gone_back {
+            warn!(
+                "the lease store has gone back, as after a restore; the members raise the epoch of their tokens"
+            );
+        }
+        let earlier_doubts = self.doubts.replace(doubts);
+        if settings.role == Role::Client {
+            return;
+        }
+        if has_gone_back || earlier_doubts.is_none() {
+            self.epochs.require_new(floor);
+        } else if earlier_doubts != Some(doubts) {
+            // During a lapse, the lease may have expired and come back with a restore.
+            self.epochs.desire_new(floor);
         }
     }
 
-    async fn apply(&self, changes: Vec<Change>) -> Result<(), StoreError> {
-        let (term, value) =
-            (self.term, &entry_value(self.shared.node.address(), self.shared.settings.shards));
-        let apply = async |change| match change {
-            Change::Create(name) => term.call(term.lease.create(&name, value)).await,
-            Change::Remove(name, revision) => term.call(term.lease.remove(&name, revision)).await,
-        };
-        let changes: Vec<_> = changes.into_iter().map(apply).collect();
-        let mut outcomes = stream::iter(changes).buffered(CONCURRENT_CHANGES);
-        while let Some(outcome) = outcomes.next().await {
-            outcome?;
+    async fn raise_epoch(&mut self, entries: &[Entry], doubts: u64) -> Result<(), StoreError> {
+        if let Some(epoch) = self.epochs.missing() {
+            self.writer.apply([Change::CreatePermanent { name: epoch_entry_name(epoch) }]).await?;
+            if self.writer.refusal().is_some() {
+                // The tokens of the slots that the node has keep rising without it.
+                self.term.confirm(doubts, self.epochs.listed());
+            }
+        } else if let Some(entry) = self.epochs.outdated(entries, self.term.lease_id()).first() {
+            // A lesser epoch does no harm, so a failure must not hold up the pass.
+            if let Err(error) = self.term.call(self.term.lease.remove(&entry.name, entry.revision)).await {
+                debug!(%error, "failed to remove an outdated epoch");
+            }
         }
         Ok(())
+    }
+
+    /// Removes the announcement of a leave that has been called off, which can arrive late.
+    async fn withdraw_leave(&mut self, view: &View) -> Result<(), StoreError> {
+        let lease = self.term.lease_id();
+        let leaving = view.nodes.get(&lease).and_then(|own| own.leaving);
+        let removal = leaving.map(|revision| Change::Remove { name: leaving_entry_name(lease), revision });
+        self.writer.apply(removal).await
+    }
+
+    /// Takes a step, or returns it if it is a write.
+    fn take_step(&mut self, view: &View, step: Step) -> Option<Change> {
+        let own = view.nodes.get(&self.term.lease_id())?;
+        match step {
+            Step::Claim(slot) => Some(Change::create_empty(own.claim_entry_name(&slot))),
+            Step::Serve(Claim { slot, revision, .. }) => {
+                let shard = Shard::new(slot.clone(), revision, self.term);
+                self.shared.shards.write().insert(slot, shard);
+                None
+            }
+            Step::HandOver(slot) => {
+                let shard = self.shared.shards.read().get(&slot).cloned();
+                shard?.hand_over(self.shared);
+                None
+            }
+            Step::Remove(claim) => {
+                let change =
+                    Change::Remove { name: own.claim_entry_name(&claim.slot), revision: claim.revision };
+                if !self.withdrawn.contains(&claim) {
+                    self.withdrawn.push(claim);
+                }
+                Some(change)
+            }
+        }
     }
 }

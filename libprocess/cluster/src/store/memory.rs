@@ -11,7 +11,7 @@ use super::{Lease, LeaseStore, StoreFuture};
 
 /// A store in this program's memory, which is the default. Nodes that are given clones of it form a cluster.
 ///
-/// Its revisions follow the system time, so tokens keep growing across restarts unless that time is set back.
+/// Its revisions and the epoch follow the system time, so tokens keep growing across restarts unless that time is set back.
 #[derive(Debug, Clone, Default)]
 pub struct MemoryStore {
     table: Arc<Mutex<Table>>,

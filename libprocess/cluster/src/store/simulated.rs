@@ -20,6 +20,10 @@ const ID: &str = "lease-store";
 #[derive(Debug, Clone, Default)]
 pub struct SimulatedStore(Arc<Mutex<Disk>>);
 
+/// A backup of a [`SimulatedStore`]. The default is that of an empty store.
+#[derive(Debug, Clone, Default)]
+pub struct Snapshot(Table);
+
 #[derive(Debug, Default)]
 struct Disk {
     table: Table,
@@ -61,6 +65,22 @@ impl SimulatedStore {
     /// have two actors, and only its fencing token protects it.
     pub fn expire_leases(&self) {
         self.0.lock().table.end_leases(|_, _| true);
+    }
+
+    /// Returns a backup of the leases, the entries and the revision.
+    pub fn snapshot(&self) -> Snapshot {
+        Snapshot(self.0.lock().table.clone())
+    }
+
+    /// Sets the store back to a backup, whose leases each get a full TTL. To replace the store with an empty one, pass
+    /// the default. As with [`SimulatedStore::expire_leases`], a key can have two actors until the members notice.
+    pub fn restore(&self, snapshot: &Snapshot) {
+        self.0.lock().table.restore(&snapshot.0);
+    }
+
+    /// Sets whether the store rejects new leases and entries, as a full etcd does. All other operations still work.
+    pub fn refuse_writes(&self, refuses: bool) {
+        self.0.lock().table.refuses_writes = refuses;
     }
 
     /// Returns the number of operations so far.

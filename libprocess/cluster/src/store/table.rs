@@ -13,6 +13,7 @@ pub(super) enum Operation {
     Grant { ttl: Duration },
     Renew { lease: u64 },
     Create { lease: u64, name: String, value: String },
+    CreatePermanent { name: String },
     Remove { name: String, revision: u64 },
     List,
     Revoke { lease: u64 },
@@ -25,25 +26,33 @@ pub(super) struct Outcome {
     entries: Vec<Entry>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Table {
     /// The TTL and the expiry of each lease.
     leases: BTreeMap<u64, (Duration, Time)>,
     entries: BTreeMap<String, Entry>,
-    revision: u64,
+    /// Grows with each operation, and with the time, so that it keeps growing when the program restarts.
+    ticks: u64,
+    /// By how much restores have set the revisions back.
+    setback: u64,
     pub(super) operations: u64,
+    pub(super) refuses_writes: bool,
 }
 
 impl Table {
     pub(super) fn apply(&mut self, operation: Operation, now: Time) -> Result<Outcome, StoreError> {
-        // The time keeps revisions growing when the program restarts.
-        self.revision = (self.revision + 1).max(now.as_nanos().try_into().unwrap_or(0));
+        self.ticks = (self.ticks + 1).max(now.as_nanos().try_into().unwrap_or(0));
         self.operations += 1;
         self.end_leases(|_, expiry| expiry <= now);
         let mut outcome = Outcome::default();
         match operation {
+            Operation::Grant { .. } | Operation::Create { .. } | Operation::CreatePermanent { .. }
+                if self.refuses_writes =>
+            {
+                return Err(StoreError::Rejected("the store is full".to_owned()));
+            }
             Operation::Grant { ttl } => {
-                outcome.lease = self.revision;
+                outcome.lease = self.ticks;
                 self.leases.insert(outcome.lease, (ttl, now + ttl));
             }
             Operation::Renew { lease } => {
@@ -52,13 +61,9 @@ impl Table {
             }
             Operation::Create { lease, name, value } => {
                 self.leases.get(&lease).ok_or(StoreError::Expired)?;
-                self.entries.entry(name.clone()).or_insert(Entry {
-                    name,
-                    value,
-                    lease,
-                    revision: self.revision,
-                });
+                self.create(name, value, lease);
             }
+            Operation::CreatePermanent { name } => self.create(name, String::new(), 0),
             Operation::Remove { name, revision } => {
                 if self.entries.get(&name).is_some_and(|entry| entry.revision == revision) {
                     self.entries.remove(&name);
@@ -70,11 +75,29 @@ impl Table {
         Ok(outcome)
     }
 
+    fn revision(&self) -> u64 {
+        self.ticks - self.setback
+    }
+
+    fn create(&mut self, name: String, value: String, lease: u64) {
+        let revision = self.revision();
+        self.entries.entry(name.clone()).or_insert(Entry { name, value, lease, revision });
+    }
+
+    /// Takes the leases, the entries and the revision of `snapshot`. New leases still get new IDs.
+    pub(super) fn restore(&mut self, snapshot: &Self) {
+        self.leases.clone_from(&snapshot.leases);
+        self.entries.clone_from(&snapshot.entries);
+        self.ticks = self.ticks.max(snapshot.ticks);
+        self.setback = self.ticks - snapshot.revision();
+        self.extend_leases(Time::from_nanos(self.ticks.try_into().unwrap_or(i64::MAX)));
+    }
+
     pub(super) fn end_leases(&mut self, has_ended: impl Fn(u64, Time) -> bool) {
         let before = self.leases.len();
         self.leases.retain(|id, (_, expiry)| !has_ended(*id, *expiry));
         if self.leases.len() < before {
-            self.entries.retain(|_, entry| self.leases.contains_key(&entry.lease));
+            self.entries.retain(|_, entry| entry.lease == 0 || self.leases.contains_key(&entry.lease));
         }
     }
 
@@ -117,6 +140,10 @@ impl<F: Fn(Operation) -> StoreFuture<'static, Outcome> + Send + Sync + 'static> 
 
     fn create<'a>(&'a self, name: &'a str, value: &'a str) -> StoreFuture<'a, ()> {
         self.change(Operation::Create { lease: self.id, name: name.to_owned(), value: value.to_owned() })
+    }
+
+    fn create_permanent<'a>(&'a self, name: &'a str) -> StoreFuture<'a, ()> {
+        self.change(Operation::CreatePermanent { name: name.to_owned() })
     }
 
     fn remove<'a>(&'a self, name: &'a str, revision: u64) -> StoreFuture<'a, ()> {
