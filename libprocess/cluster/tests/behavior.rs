@@ -450,7 +450,10 @@ fn node_that_cannot_renew_stops_serving_before_another_starts() {
         fixture.wait(ask(&own)).unwrap();
         fixture.sim.partition(cut_off, fixture.store_node);
         fixture.sim.run_for(TTL * 3 / 4);
-        assert!(!fixture.records.lock().running.contains_key(&key));
+        // The actor is kept in case the lease has survived, but gets no requests.
+        assert!(fixture.records.lock().running.remove(&key).is_some());
+        let refused = fixture.wait(own.keys("lists").get(&key).with_timeout(TTL / 100).ask(&Do::Append(0)));
+        assert!(matches!(refused, Err(AskError::NotSent(_))), "{refused:?}");
         assert_eq!(other.owner(&key), Some(fixture.sim.address(cut_off)));
         fixture.wait(ask(&other)).unwrap();
         assert!(fixture.wait(ask(&own)).is_err());
