@@ -1,4 +1,4 @@
-//! A bank in a simulation with crashes, pauses, partitions, joins and outages of the lease store.
+//! A bank in a simulation with crashes, pauses, partitions, joins, and a lease store that is down, full or restored.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,14 +7,21 @@ use std::time::Duration;
 use libprocess::Upid;
 use libprocess::prelude::*;
 use libprocess::remote::{Json, RemotePid, Request};
-use libprocess_cluster::store::SimulatedStore;
-use libprocess_cluster::{Cluster, FencingToken, Keys};
+use libprocess_cluster::store::{SimulatedStore, Snapshot};
+use libprocess_cluster::{Activation, Cluster, FencingToken};
 use libprocess_test::{Boot, NodeId, Simulation, Skew, check, find, sweep};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 const TTL: Duration = Duration::from_secs(2);
-const ACCOUNTS: u64 = 5;
+const ACCOUNTS: u64 = 6;
+
+/// An account belongs to the kind at its number's remainder.
+const KINDS: [&str; 2] = ["checking", "savings"];
+/// The index of the first member's node.
+const FIRST_MEMBER: usize = 2;
+/// The first member has all kinds, because only it is certain to run in the end.
+const KINDS_OF_MEMBERS: [&[&str]; 4] = [&KINDS, &["checking"], &KINDS, &["savings"]];
 
 /// Loads an account, or saves its deposits.
 #[derive(Serialize, Deserialize)]
@@ -55,7 +62,9 @@ struct World {
     numbers: u64,
     acknowledged: BTreeSet<u64>,
     not_run: BTreeSet<u64>,
-    clusters: BTreeMap<usize, (Cluster, Keys)>,
+    clusters: BTreeMap<usize, Cluster>,
+    /// Of the lease store. The first is that of an empty one.
+    snapshots: Vec<Snapshot>,
 }
 
 type SharedWorld = Arc<Mutex<World>>;
@@ -125,8 +134,9 @@ impl Process for Account {
     }
 }
 
-async fn deposit(world: &SharedWorld, accounts: &Keys, account: u64, timeout: Duration) -> bool {
+async fn deposit(world: &SharedWorld, cluster: &Cluster, account: u64, timeout: Duration) -> bool {
     let id = world.lock().number();
+    let accounts = cluster.keys(KINDS[account as usize % KINDS.len()]);
     let outcome = accounts.get(account.to_string()).with_timeout(timeout).ask(&Deposit(id)).await;
     match &outcome {
         Ok(true) => world.lock().acknowledged.insert(id),
@@ -139,27 +149,30 @@ async fn deposit(world: &SharedWorld, accounts: &Keys, account: u64, timeout: Du
 /// Joins, however often that takes, and deposits until the node is gone.
 async fn run_member(index: usize, boot: Boot, store: SimulatedStore, database: Upid, world: SharedWorld) {
     let database = RemotePid::new(&boot.node, database).with_timeout(5 * TTL).run_to_completion();
-    let accounts = loop {
+    let cluster = loop {
         let cluster =
             Cluster::builder().store(store.clone()).shards(4).lease_ttl(TTL).spawn(&boot.node).unwrap();
-        let (numbers, database) = (Arc::clone(&world), database.clone());
-        let accounts = cluster.keyed("accounts", TTL, move |activation| Account {
-            key: activation.key().to_owned(),
-            token: activation.token(),
-            actor: numbers.lock().number(),
-            database: database.clone(),
-            deposits: Vec::new(),
-        });
-        let accounts = accounts.unwrap();
-        if cluster.join().await.is_ok() {
-            world.lock().clusters.insert(index, (cluster, accounts.clone()));
-            break accounts;
+        for kind in KINDS_OF_MEMBERS[index - FIRST_MEMBER] {
+            let (numbers, database) = (Arc::clone(&world), database.clone());
+            let create = move |activation: Activation| Account {
+                key: activation.key().to_owned(),
+                token: activation.token(),
+                actor: numbers.lock().number(),
+                database: database.clone(),
+                deposits: Vec::new(),
+            };
+            cluster.keyed(kind, TTL, create).unwrap();
         }
+        if cluster.join().await.is_ok() {
+            world.lock().clusters.insert(index, cluster.clone());
+            break cluster;
+        }
+        boot.node.clock().sleep(TTL / 4).await.unwrap();
     };
     let mut random = boot.seed;
     loop {
         random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        deposit(&world, &accounts, (random >> 33) % ACCOUNTS, TTL).await;
+        deposit(&world, &cluster, (random >> 33) % ACCOUNTS, TTL).await;
         boot.node.clock().sleep(Duration::from_millis(20 + (random >> 40) % 500)).await.unwrap();
     }
 }
@@ -175,7 +188,8 @@ fn inject_fault(
     let (member, other) = (sim.pick(members).unwrap(), sim.pick(members).unwrap());
     let length = sim.random_duration(Duration::ZERO..3 * TTL);
     let victim = if sim.chance(0.25) { store_node } else { member };
-    match sim.random_range(0..7) {
+    world.lock().snapshots.push(store.snapshot());
+    match sim.random_range(0..9) {
         0 => {
             sim.crash(victim);
             sim.after(length, move |sim| sim.start(victim));
@@ -194,10 +208,19 @@ fn inject_fault(
             sim.after(length, move |sim| sim.heal_between(member, other));
         }
         5 if sim.chance(0.3) => store.expire_leases(),
+        6 => {
+            let snapshots = &world.lock().snapshots;
+            store.restore(&snapshots[sim.random_range(0..snapshots.len() as u64) as usize]);
+        }
+        7 => {
+            let store = store.clone();
+            store.refuse_writes(true);
+            sim.after(length, move |_| store.refuse_writes(false));
+        }
         _ if !sim.is_up(member) => sim.start(member),
         _ => {
             let leaving = world.lock().clusters.remove(&member.index());
-            if let Some((node, (cluster, _))) = sim.get(member).zip(leaving) {
+            if let Some((node, cluster)) = sim.get(member).zip(leaving) {
                 node.run(async move { cluster.leave().await });
                 sim.after(length, move |sim| sim.restart(member));
             }
@@ -206,14 +229,15 @@ fn inject_fault(
 }
 
 fn run_bank(sim: &mut Simulation, has_fencing: bool) {
-    let (store, world) =
-        (SimulatedStore::new(), Arc::new(Mutex::new(World { has_fencing, ..World::default() })));
+    let store = SimulatedStore::new();
+    let world = World { has_fencing, snapshots: vec![store.snapshot()], ..World::default() };
+    let world = Arc::new(Mutex::new(world));
     let (served, rows) = (store.clone(), Arc::clone(&world));
     let store_node = sim.node("store", move |boot| served.serve(&boot.node));
     let database =
         sim.node("database", move |boot| drop(boot.node.spawn_as("database", Database(Arc::clone(&rows)))));
     let mut members = Vec::new();
-    for index in 2..6 {
+    for index in FIRST_MEMBER..FIRST_MEMBER + KINDS_OF_MEMBERS.len() {
         let (store, world, pid) =
             (store.clone(), Arc::clone(&world), Upid::new("database", sim.address(database)));
         let member = sim.add(&format!("member-{index}"), move |boot| {
@@ -224,7 +248,7 @@ fn run_bank(sim: &mut Simulation, has_fencing: bool) {
         members.push(member);
     }
     members[..2].iter().for_each(|member| sim.start(*member));
-    for _ in 0..8 {
+    for _ in 0..10 {
         let wait = sim.random_duration(Duration::ZERO..TTL);
         sim.run_for(wait);
         inject_fault(sim, &members, [store_node, database], &store, &world);
@@ -233,10 +257,10 @@ fn run_bank(sim: &mut Simulation, has_fencing: bool) {
     sim.start(members[0]);
     // A connection attempt that began during a partition can take a while.
     sim.run_for(3 * TTL);
-    let (_, accounts) = world.lock().clusters[&members[0].index()].clone();
+    let cluster = world.lock().clusters[&members[0].index()].clone();
     for account in 0..ACCOUNTS {
         assert_eq!(
-            sim.wait(20 * TTL, deposit(&world, &accounts, account, 10 * TTL)),
+            sim.wait(20 * TTL, deposit(&world, &cluster, account, 10 * TTL)),
             Some(true),
             "no recovery"
         );
