@@ -13,7 +13,7 @@
 //!
 //! SQLite and PostgreSQL have the same two tables, which the first node creates. The database may have others.
 //!
-//! `libprocess_actors` has a unique index on `(kind, key)`, and an index on `(due, kind, key)` of the rows that have
+//! `libprocess_actors` has a primary key of `kind` and `key`, and an index on `(due, kind, key)` of the rows that have
 //! a reminder.
 //!
 //! | Column | Type | Content |

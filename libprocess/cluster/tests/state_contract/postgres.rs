@@ -117,13 +117,35 @@ async fn hung_refused_and_read_only_commits_leave_the_store_usable() {
     assert_unavailable(user.try_commit(&[claim("e", 1)]).await, "read-only");
     execute(&admin, &["ALTER DATABASE postgres RESET ALL"]).await;
     assert_eq!(user.write(claim("e", 1)).await, BLANK);
+}
+
+#[tokio::test]
+async fn statements_planned_for_an_empty_table_read_only_their_rows() {
+    let Some(server) = Postgres::start_with("fsync = off\nautovacuum = off") else { return };
+    let admin = admin(&server.url()).await;
+    let store = from_url(&server.url()).unwrap();
+    let user = User::member(&store).await;
+    execute(&admin, &["VACUUM ANALYZE libprocess_actors"]).await;
+    user.commit(&[claim("a", 1), claim("b", 1)]).await;
+    user.due(None, 5, 1).await;
+    let fill = "INSERT INTO libprocess_actors
+        SELECT 'lots', number::text::bytea, '', 1, 5, NULL FROM generate_series(1, 5000) AS number";
+    execute(&admin, &[fill]).await;
 
     // Saves that keep the time of the reminder add nothing to an index.
     for _ in 0..10 {
-        user.write(remind("e", 1, 5)).await;
+        user.write(remind("a", 1, 5)).await;
     }
+    user.commit(&[remove("b", 1), claim("7", 1), claim("c", 1)]).await;
+    assert_eq!(user.due(Some(&Due { at: 5, row: row("8") }), 5, 10).await.len(), 10);
     drop(user);
-    wait_until(&admin, "SELECT n_tup_hot_upd >= 9 FROM pg_stat_user_tables WHERE relname ~ 'actors'").await;
+    let statistics = "FROM pg_stat_user_tables WHERE relname = 'libprocess_actors'";
+    wait_until(&admin, "SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'libprocess'")
+        .await;
+    wait_until(&admin, &format!("SELECT n_tup_del = 1 AND n_tup_hot_upd >= 8 {statistics}")).await;
+    let rows_read = admin.query_one(&format!("SELECT seq_tup_read + idx_tup_fetch {statistics}"), &[]).await;
+    let rows_read: i64 = rows_read.unwrap().get(0);
+    assert!(rows_read < 200, "{rows_read}");
 }
 
 #[tokio::test]

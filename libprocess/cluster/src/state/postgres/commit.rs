@@ -18,7 +18,8 @@ const RESULT_RECORD_BYTES_MAX: usize = 32 << 10;
 /// row, so all commits lock and insert in the same order, and do not deadlock. A claim of a missing row can still lose
 /// to a concurrent insertion, which the last column of the result reveals.
 ///
-/// No part joins with the table, so the plan is good whatever its size and statistics.
+/// No part joins with the table, so the plan is good whatever its size and statistics. `IS TRUE` keeps the
+/// planner from making a join of `IN`.
 const COMMIT: &str = "
     WITH writes AS MATERIALIZED (
         SELECT write.*, old.token AS old_token, old.record AS old_record, CASE
@@ -36,12 +37,12 @@ const COMMIT: &str = "
         SELECT kind, key FROM writes WHERE serial IS NULL AND old_token = token
     ), removed AS (
         DELETE FROM libprocess_actors
-        WHERE kind = ANY (ARRAY(SELECT kind FROM removals)) AND key = ANY (ARRAY(SELECT key FROM removals))
+        WHERE key = ANY (ARRAY(SELECT key FROM removals))
             AND ((kind, key) IN (SELECT kind, key FROM removals)) IS TRUE
     ), written AS (
         INSERT INTO libprocess_actors AS old (kind, key, token, serial, due, record)
         SELECT kind, key, token, serial, due, record FROM writes WHERE is_allowed AND serial IS NOT NULL
-        ON CONFLICT (kind, key) DO UPDATE SET
+        ON CONFLICT (key, kind) DO UPDATE SET
             token = excluded.token,
             serial = excluded.serial,
             due = CASE WHEN excluded.serial = 0 THEN old.due ELSE excluded.due END,

@@ -17,6 +17,7 @@ const HAS_TABLES: &str = "
     WHERE relname IN ('libprocess_actors', 'libprocess_meta') AND pg_table_is_visible(oid)";
 
 /// The free space in each page lets a save that keeps `due` put its row there, without touching an index.
+/// The primary key begins with `key`, because the planner may search a list of removals by the first column alone.
 const SCHEMA: &str = r#"
     CREATE TABLE IF NOT EXISTS libprocess_actors (
         kind bytea NOT NULL,
@@ -25,7 +26,7 @@ const SCHEMA: &str = r#"
         serial bigint NOT NULL,
         due bigint,
         record bytea,
-        PRIMARY KEY (kind, key)
+        PRIMARY KEY (key, kind)
     ) WITH (fillfactor = 70);
     CREATE INDEX IF NOT EXISTS libprocess_actors_due ON libprocess_actors (due, kind, key) WHERE due IS NOT NULL;
     CREATE TABLE IF NOT EXISTS libprocess_meta (id text NOT NULL, version integer NOT NULL);"#;
@@ -50,7 +51,7 @@ pub(super) async fn read_id(client: &Client, address: &Address) -> Result<String
         let rows = client.query_typed("SELECT id, version::bigint FROM libprocess_meta", &[]).await?;
         rows.iter()
             .map(|row| Ok(Meta { id: row.try_get(0)?, version: row.try_get(1)? }))
-            .collect::<Result<Vec<_>, tokio_postgres::Error>>()
+            .collect::<Result<Vec<_>, Error>>()
     };
     Meta::check(address, reading.await.map_err(|error| classify(address, &error))?)
 }
