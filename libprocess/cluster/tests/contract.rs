@@ -143,15 +143,17 @@ fn dead_server() -> TcpSocket {
 #[tokio::test]
 async fn memory_store_keeps_the_contract() {
     check_contract(&MemoryStore::new(), &MemoryStore::new()).await;
+    check_permanent_entries(&MemoryStore::new()).await;
 }
 
 #[tokio::test]
 async fn simulated_store_keeps_the_contract() {
-    let stores = [SimulatedStore::new(), SimulatedStore::new()];
+    let stores = [(); 3].map(|()| SimulatedStore::new());
     for store in &stores {
         store.serve(&Node::builder().start().await.unwrap());
     }
     check_contract(&stores[0], &stores[1]).await;
+    check_permanent_entries(&stores[2]).await;
 }
 
 #[tokio::test]

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 const ZOOKEEPER_CLASSES: &str = "/usr/share/java/zookeeper.jar";
 
 /// Kills the server when its standard input closes, which also happens if the tests are killed.
-const WRAPPER: &str = r#""$@" >server.log 2>&1 & read -r _; kill -9 $!; wait"#;
+const WRAPPER: &str = r#""$@" >server.log 2>&1 & echo $! >pid; read -r _; kill -9 $!; wait"#;
 
 pub(crate) struct Engine {
     scheme: &'static str,
@@ -24,7 +24,7 @@ pub(crate) struct Engine {
 fn free_ports<const N: usize>() -> [u16; N] {
     static NEXT: std::sync::atomic::AtomicU16 = std::sync::atomic::AtomicU16::new(0);
     let candidate = || {
-        9000 + (std::process::id() % 50) as u16 * 20 + NEXT.fetch_add(1, std::sync::atomic::Ordering::Relaxed)
+        9000 + (std::process::id() % 25) as u16 * 40 + NEXT.fetch_add(1, std::sync::atomic::Ordering::Relaxed)
     };
     [(); N].map(|()| {
         std::iter::repeat_with(candidate)
@@ -59,6 +59,19 @@ impl Engine {
         etcd.command.extend(common.iter().chain(flags).map(|flag| (*flag).to_owned()));
         etcd.start();
         Some(etcd)
+    }
+
+    /// Starts an etcd cluster of three servers.
+    pub(crate) fn etcd_trio() -> Option<[Self; 3]> {
+        let peers = free_ports::<3>().map(|port| format!("http://127.0.0.1:{port}"));
+        let all = format!("--initial-cluster=0={},1={},2={}", peers[0], peers[1], peers[2]);
+        let start = |index: usize| {
+            let name = format!("--name={index}");
+            let listened = format!("--listen-peer-urls={}", peers[index]);
+            let advertised = format!("--initial-advertise-peer-urls={}", peers[index]);
+            Self::etcd_with("http", &[&name, &listened, &advertised, &all])
+        };
+        Some([start(0)?, start(1)?, start(2)?])
     }
 
     pub(crate) fn etcd_with_config_file() -> Option<Self> {
@@ -127,6 +140,12 @@ impl Engine {
             // This closes its standard input first.
             let _ = wrapper.wait();
         }
+    }
+
+    pub(crate) fn signal(&self, name: &str) {
+        let mut kill = Command::new("sh");
+        kill.args(["-c", &format!("kill -{name} $(cat pid)")]).current_dir(&self.directory);
+        assert!(kill.status().unwrap().success());
     }
 
     pub(crate) fn url(&self, path: &str) -> String {

@@ -6,7 +6,10 @@ use std::time::{Duration, Instant};
 
 use libprocess::Node;
 use libprocess_cluster::store::{EtcdStore, Lease, LeaseStore, StoreError, Tls, from_url};
+use tokio::io::copy_bidirectional;
+use tokio::net::TcpStream;
 use tokio::process::Command;
+use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
 use crate::certificates::Authority;
@@ -47,7 +50,7 @@ fn assert_rejected<T>(outcome: Result<T, StoreError>, cause: &str) {
 }
 
 /// Adds the user `ann`, who may use `/bank/` only, and turns authentication on.
-async fn enable_authentication(etcd: &Engine, flags: &str) {
+pub(crate) async fn enable_authentication(etcd: &Engine, flags: &str) {
     for command in [
         "user add root:secret",
         "user add ann:sesame",
@@ -192,6 +195,37 @@ async fn an_endpoint_that_hangs_is_passed_over() {
     let store = EtcdStore::new(endpoints.map(|server| format!("http://{server}")), "/bank").unwrap();
     let node = node().await;
     let lease = grant_eventually(&store.credentials("ann", "sesame"), &node).await;
+    timeout(LONG, use_lease(&*lease)).await.unwrap().unwrap();
+}
+
+/// Forwards connections to `server`. Those that are open at a notification hang from then on.
+async fn balance(listener: tokio::net::TcpListener, server: String, hang: Arc<Notify>) {
+    loop {
+        let (mut client, _) = listener.accept().await.unwrap();
+        let hanging = Arc::clone(&hang).notified_owned();
+        let mut backend = TcpStream::connect(&server).await.unwrap();
+        tokio::spawn(async move {
+            tokio::select! {
+                biased;
+                () = hanging => std::future::pending().await,
+                _ = copy_bidirectional(&mut client, &mut backend) => {}
+            }
+        });
+    }
+}
+
+#[tokio::test]
+async fn a_connection_that_hangs_is_replaced_even_with_one_endpoint() {
+    let Some(etcd) = Engine::etcd() else { return };
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let store = EtcdStore::new([format!("http://{}", listener.local_addr().unwrap())], "/bank").unwrap();
+    let hang = Arc::new(Notify::new());
+    tokio::spawn(balance(listener, etcd.address.clone(), Arc::clone(&hang)));
+    let node = node().await;
+    let lease = first_grant(&store, &node).await.unwrap();
+
+    hang.notify_waiters();
+    timeout(Duration::from_secs(1), lease.renew()).await.unwrap_err();
     timeout(LONG, use_lease(&*lease)).await.unwrap().unwrap();
 }
 
