@@ -16,7 +16,11 @@ mod handover;
 mod membership;
 mod metrics;
 #[cfg(unix)]
+mod postgres;
+#[cfg(unix)]
 mod processes;
+#[cfg(unix)]
+mod state_contract;
 mod tells;
 #[cfg(unix)]
 mod zookeeper;
