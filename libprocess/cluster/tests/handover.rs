@@ -401,6 +401,58 @@ fn key_is_not_idle_while_a_caller_waits_for_its_deferred_reply() {
     assert_eq!(database.saved(), 1);
 }
 
+/// Returns the only member. It has a counter "key" and a singleton "leader", whose counts are 1.
+fn member_with_singleton(fixture: &mut Fixture<'_>, database: &Arc<Database>) -> Member {
+    let (id, cluster) = fixture.prepare(fixture.builder());
+    let counters = cluster.keyed("counters", HOUR, Counter::<false>::factory(database)).unwrap();
+    let leader = cluster.singleton("leader", Counter::<false>::factory(database)).unwrap();
+    fixture.wait(cluster.join()).unwrap();
+    for pid in [counters.get("key"), leader] {
+        assert_eq!(fixture.wait(pid.ask(&ADD)), Ok(1));
+    }
+    Member { id, cluster, counters }
+}
+
+#[test]
+fn lapse_admits_nothing_and_stops_only_the_singleton() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let database = Database::new(Duration::ZERO);
+    let member = member_with_singleton(&mut fixture, &database);
+    let tokens = database.rows.lock().tokens.clone();
+    fixture.sim.partition(member.id, fixture.store_node);
+    // The lease lapses a quarter of the TTL before it expires.
+    while database.count("leader").is_none() {
+        assert!(fixture.sim.elapsed() < 2 * TTL, "the singleton has not stopped");
+        fixture.sim.run_for(TTL / 100);
+    }
+    let refused = fixture.wait(member.counters.get("key").with_timeout(TTL / 100).ask(&ADD)).unwrap_err();
+    assert!(!refused.handler_may_have_run(), "{refused}");
+
+    fixture.sim.heal();
+    fixture.sim.run_for(2 * TTL);
+    assert!(database.rows.lock().tokens["leader"] > tokens["leader"]);
+    assert_eq!(fixture.wait(member.counters.get("key").ask(&ADD)), Ok(2));
+    assert_eq!(database.rows.lock().tokens["key"], tokens["key"]);
+    assert_eq!(database.count("key"), None);
+}
+
+#[test]
+fn lost_lease_lets_a_handler_finish_and_runs_the_stop_hooks_before_the_next_actor() {
+    let mut sim = Simulation::new(0);
+    let mut fixture = Fixture::new(&mut sim);
+    let database = Database::new(SECOND);
+    let member = member_with_singleton(&mut fixture, &database);
+    let counter = member.counters.get("key").with_timeout(LIMIT);
+    assert_eq!(fixture.sim.wait(SECOND, counter.ask(&Work(10 * TTL))), None);
+    fixture.sim.partition(member.id, fixture.store_node);
+    fixture.sim.run_for(3 * TTL);
+    fixture.sim.heal();
+    assert_eq!(fixture.wait(counter.ask(&ADD)), Ok(3));
+    assert_eq!(database.count("key"), Some(2));
+    assert_eq!(fixture.wait(member.cluster.keys("leader").get("leader").ask(&ADD)), Ok(2));
+}
+
 async fn leave_with_active_keys(count: u32) {
     let node = Node::builder().local_only().start().await.unwrap();
     let database = Database::new(Duration::ZERO);
