@@ -118,3 +118,5 @@
 //! # The example
 //!
 #![doc = concat!("```no_run\n", include_str!("../examples/bank.rs"), "```")]
+
+pub mod durable;
