@@ -152,19 +152,26 @@ fn run(sim: &mut Simulation) {
     world.lock().is_writing = false;
     // The faults end, connection attempts time out, and starts that have failed are repeated.
     sim.run_for(35 * TTL);
-    verify(&stores, &mut world.lock());
+    let journals = world.lock().clusters[&members[0].index()].kind::<Journal>();
+    let stored = read_rows(&stores);
+    verify(&stored, &world.lock());
+    for key in 0..KEYS {
+        let count = wait(sim, journals.get(key.to_string()).ask(&Append(0)));
+        assert_eq!(count, Ok(stored[key as usize].items.len() + 1), "no recovery");
+    }
+    world.lock().clusters.clear();
 }
 
 /// Reads the store itself, because an ask would start the keys.
-fn verify(stores: &Stores, world: &mut World) {
-    world.clusters.clear();
-    let stored = |key: u64| -> Entries {
-        let Some(record) = stores.states.record("journals", &key.to_string()) else {
-            return Entries::default();
-        };
-        serde_json::from_slice(record.rsplit(|byte| *byte == b'\n').next().unwrap()).unwrap()
+fn read_rows(stores: &Stores) -> Vec<Entries> {
+    let stored = |key: u64| {
+        let record = stores.states.record("journals", &key.to_string())?;
+        Some(serde_json::from_slice(record.rsplit(|byte| *byte == b'\n').next()?).unwrap())
     };
-    let journals: Vec<_> = (0..KEYS).map(stored).collect();
+    (0..KEYS).map(|key| stored(key).unwrap_or_default()).collect()
+}
+
+fn verify(journals: &[Entries], world: &World) {
     let items: Vec<_> = journals.iter().flat_map(|journal| journal.items.iter().copied()).collect();
     let unique = BTreeSet::from_iter(items.iter().copied());
     assert_eq!(items.len(), unique.len(), "a request ran twice");
@@ -177,6 +184,7 @@ fn verify(stores: &Stores, world: &mut World) {
     for ((key, _), state) in &world.seen {
         assert!(journals[*key as usize].items.starts_with(&state.items), "a watcher saw an unsaved state");
     }
+    assert!(world.latest.len() >= 2, "a watcher has seen nothing");
     for ((_, key), state) in &world.latest {
         assert_eq!(*state, journals[*key as usize], "a watcher lacks the latest state");
     }
