@@ -1,5 +1,7 @@
 //! Tests of `libprocess-cluster`.
 
+#[cfg(unix)]
+mod auction;
 mod behavior;
 #[cfg(unix)]
 mod certificates;

@@ -43,14 +43,14 @@ struct Bank {
 }
 
 /// `cargo test` builds the examples too.
-fn example() -> PathBuf {
+pub(crate) fn example(name: &str) -> PathBuf {
     let tests = std::env::current_exe().unwrap();
     let build = tests.ancestors().find(|directory| directory.ends_with("build")).unwrap();
-    build.with_file_name("examples").join("bank")
+    build.with_file_name("examples").join(name)
 }
 
 async fn launch(directory: &Path, url: Option<&str>) -> (Child, Lines<BufReader<ChildStdout>>) {
-    let mut command = Command::new(example());
+    let mut command = Command::new(example("bank"));
     command.env("BANK_DIRECTORY", directory).envs(url.map(|url| ("LEASE_STORE", url)));
     let mut child =
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn().expect("the example");
