@@ -161,7 +161,6 @@ impl ClusterPid {
 
     /// Asks with an encoded request, and also returns the route that has answered. The ask does not wait for
     /// queued tells, and a leave does not wait for it.
-    #[allow(dead_code)]
     pub(crate) async fn ask_internal(
         &self,
         name: &'static str,

@@ -20,7 +20,6 @@ macro_rules! metrics {
         gauges { $($gauge:ident: $gauge_help:literal = $read:expr,)* }
     ) => {
         #[derive(Default)]
-        #[allow(dead_code)]
         pub(crate) struct Metrics {
             $(#[doc = $count_help] pub(crate) $count: Count,)*
             $(#[doc = $flag_help] pub(crate) $flag: Flag,)*
@@ -117,7 +116,6 @@ impl Count {
 #[derive(Default)]
 pub(crate) struct Flag(AtomicBool);
 
-#[allow(dead_code)]
 impl Flag {
     pub(crate) fn set(&self, value: bool) {
         self.0.store(value, Ordering::Relaxed);

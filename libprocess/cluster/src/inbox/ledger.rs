@@ -9,8 +9,10 @@ use libprocess::Time;
 
 use crate::envelope::batch::{BatchId, Progress, Report};
 
-/// The limit on the batches that run and delay no ask. Each takes two of the node's 65,536 requests in flight.
+/// The limit on the batches that run. Each takes two of the node's 65,536 requests in flight.
 const RUNNING_MAX: usize = 1 << 13;
+/// The limit for a batch that delays an ask, because the handlers of all the others may wait for such asks.
+const RUNNING_FOR_ASKS_MAX: usize = RUNNING_MAX / 2 * 3;
 const ENDED_MAX: usize = 1 << 14;
 const BARRED_MAX: usize = 1 << 16;
 
@@ -50,12 +52,11 @@ impl<W> Ledger<W> {
         }
     }
 
-    /// Returns the waiter if the batch must not run. One that delays an ask is exempt from the limit, because
-    /// the handlers of all the others may be waiting for such asks.
+    /// Returns the waiter if the batch must not run.
     pub(super) fn begin(&mut self, id: BatchId, delays_an_ask: bool, waiter: W, now: Time) -> Result<(), W> {
         self.lift_old_bars(now);
         let is_known = self.running.contains_key(&id) || self.ended.contains_key(&id);
-        let is_full = self.running.len() >= RUNNING_MAX && !delays_an_ask;
+        let is_full = self.running.len() >= if delays_an_ask { RUNNING_FOR_ASKS_MAX } else { RUNNING_MAX };
         if is_known || is_full || self.barred.contains(&id) {
             return Err(waiter);
         }
@@ -150,10 +151,11 @@ mod tests {
     }
 
     #[test]
-    fn only_a_batch_that_delays_an_ask_runs_beyond_the_limit() {
+    fn some_room_is_kept_for_batches_that_delay_an_ask() {
         let mut ledger = Ledger::new(at(0));
         (0..RUNNING_MAX).for_each(|number| ledger.begin(id(number), false, (), at(0)).unwrap());
         assert_eq!(ledger.begin(id(RUNNING_MAX), false, (), at(0)), Err(()));
-        assert_eq!(ledger.begin(id(RUNNING_MAX), true, (), at(0)), Ok(()));
+        let refused = (RUNNING_MAX..).find(|number| ledger.begin(id(*number), true, (), at(0)).is_err());
+        assert_eq!(refused, Some(RUNNING_FOR_ASKS_MAX));
     }
 }
