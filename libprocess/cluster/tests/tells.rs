@@ -118,6 +118,28 @@ fn tells_to_one_key_share_their_round_trips() {
 }
 
 #[test]
+fn tells_run_once_and_in_order_through_handovers_and_lapses() {
+    check(0..6, |sim| {
+        let (mut fixture, journal, program) =
+            (Fixture::new(sim), Journal::default(), Program::Old(20 * MILLISECOND));
+        let (_, first) = member(&mut fixture, program, &journal);
+        let (client_id, client) = fixture.client();
+        let writer = client.keys("writers").get("key");
+        tell_numbers(&writer, 0..800);
+        let (second, _) = member(&mut fixture, program, &journal);
+        fixture.wait(first.leave()).unwrap();
+        fixture.sim.run_for(TTL / 4);
+        fixture.sim.partition(second, fixture.store_node);
+        fixture.sim.run_for(TTL * 4 / 5);
+        assert!(journal.lock().len() < 800, "the load has ended too early");
+        fixture.sim.heal();
+        fixture.wait(writer.with_timeout(LIMIT).ask(&Note::Number(800))).unwrap();
+        assert_eq!(*journal.lock(), Vec::from_iter(0..=800));
+        assert_eq!(metric(&mut fixture, client_id, "tells_failed"), Some(0));
+    });
+}
+
+#[test]
 fn broken_connections_lose_no_tell_and_keep_the_order() {
     check(0..12, |sim| {
         let time = MILLISECOND * (sim.seed() % 3) as u32;
@@ -255,4 +277,19 @@ fn tell_that_the_sending_node_itself_cannot_handle_is_given_up_at_once() {
     assert!(writer.tell(&Unknown));
     assert_eq!(fixture.wait(writer.with_timeout(TTL).ask(&Note::Nothing)), Ok(()));
     assert_eq!(metric(&mut fixture, id, "tells_failed"), Some(1));
+}
+
+#[test]
+fn requests_wait_for_a_member_that_has_their_kind() {
+    let (mut sim, journal) = (Simulation::new(0), Journal::default());
+    let mut fixture = Fixture::new(&mut sim);
+    let [(_, old)] = fixture.members();
+    let writer = old.keys("writers").get("key");
+    for _ in 0..2 {
+        let error = fixture.wait(writer.with_timeout(TTL).ask(&Note::Nothing)).unwrap_err();
+        assert!(error.to_string().contains("no actors of the kind 'writers'"), "{error}");
+        assert!(writer.tell(&Note::Number(1)));
+    }
+    member(&mut fixture, FAST, &journal);
+    assert_eq!(*journal.lock(), [1, 1]);
 }
