@@ -57,7 +57,10 @@ async fn run_terms(shared: &Arc<Shared>) -> Result<(), Error> {
                 Err(error) => {
                     lose(shared, &term);
                     lost = Some(term);
-                    reported = reported.filter(|_| error != StoreError::Expired.into());
+                    if error == Error::Store(StoreError::Expired) {
+                        // Each lease that is lost is news.
+                        reported = None;
+                    }
                     error
                 }
             },
@@ -72,7 +75,7 @@ async fn run_terms(shared: &Arc<Shared>) -> Result<(), Error> {
             _ => None,
         };
         if let Some(outcome) = outcome {
-            // The lease may still keep the next owners from fencing off the saves of the stop hooks.
+            // If the lease still exists, it keeps the next owners away until the stop hooks have saved.
             while shards(shared).iter().any(|shard| shard.holding() != Holding::Released) {
                 shared.refresh.notified().await;
             }

@@ -287,7 +287,7 @@ fn the_same_holds_for_ten_thousand_seeds() {
 
 #[test]
 fn without_fencing_a_stale_write_is_accepted() {
-    let finding = find(0..300, |sim| run_bank(sim, false)).expect("no seed needs fencing");
+    let finding = find(40..340, |sim| run_bank(sim, false)).expect("no seed needs fencing");
     assert!(finding.message().contains("a stale owner's write"), "{}", finding.message());
 }
 

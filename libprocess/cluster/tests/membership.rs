@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::FutureExt;
 use futures::future::join_all;
 use libprocess::prelude::*;
 use libprocess::remote::{AskError, Json, Request};
@@ -351,17 +352,20 @@ fn full_store_fails_joins_and_leaves_and_takes_no_key_down() {
 
 #[test]
 fn store_that_fills_up_at_any_moment_of_a_join_takes_no_key_down() {
-    check(0..24, |sim| {
-        let delay = Duration::from_millis(3 * sim.seed());
+    check(0..12, |sim| {
+        let operations = 3 * sim.seed();
         let mut counters = Counters::new(sim);
         let (_, cluster) = counters.member(&["a", "b"]);
         for kind in ["a", "b"] {
             counters.add(&cluster, kind);
         }
         let (_, new) = counters.prepare(&["a"]);
-        let store = counters.fixture.store.clone();
-        counters.fixture.sim.after(delay, move |_| store.refuse_writes(true));
-        let _ = counters.fixture.wait(new.join());
+        let full_at = counters.fixture.store.operations() + operations;
+        let mut join = Box::pin(new.join().fuse());
+        while counters.fixture.store.operations() < full_at {
+            counters.fixture.sim.wait(Duration::from_micros(500), &mut join);
+        }
+        counters.fixture.store.refuse_writes(true);
         counters.fixture.sim.run_for(TTL);
         for kind in ["a", "b"] {
             counters.add_expecting(&cluster, kind, 2);

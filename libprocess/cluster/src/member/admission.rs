@@ -139,7 +139,9 @@ impl<'a> Admission<'a> {
             return Ok(());
         };
         debug!(%cause, "no member has reached this node");
-        attempts.delay = (2 * attempts.delay).max(RETRY_DELAY_MIN).min(self.term.interval());
+        // Until the failure is certain, the keys of crashed members may be waiting for this node.
+        let delay_max = if attempts.is_reported { self.term.interval() } else { self.term.ttl / 20 };
+        attempts.delay = (2 * attempts.delay).max(RETRY_DELAY_MIN).min(delay_max);
         if attempts.note_failure(witnesses, node.now()) {
             let members = witnesses.iter().map(|witness| witness.address).collect();
             let error = Error::Unreachable { address: node.address(), members, cause };

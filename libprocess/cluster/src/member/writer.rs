@@ -61,6 +61,10 @@ impl<'a> Writer<'a> {
     ) -> Result<(), StoreError> {
         let mut changes = Vec::from_iter(changes);
         changes.sort_by_key(|change| !change.is_removal());
+        if self.refusal.is_some() {
+            // One attempt shows whether that has changed, and the next pass makes the others.
+            changes.truncate(changes.partition_point(Change::is_removal) + 1);
+        }
         let term = self.term;
         let apply = async |change: Change| {
             let operation = match &change {
