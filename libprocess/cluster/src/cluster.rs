@@ -61,7 +61,7 @@ impl Cluster {
             storage,
             watches: Default::default(),
             unclean_exits: Default::default(),
-            terminated_shards: Default::default(),
+            lost_shards: Default::default(),
             departure: Default::default(),
             refresh: Default::default(),
             refresh_requests: Default::default(),

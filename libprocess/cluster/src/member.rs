@@ -122,7 +122,7 @@ fn lose(shared: &Arc<Shared>, term: &Arc<Term>) {
     }
     for shard in shards(shared).iter().filter(|shard| Arc::ptr_eq(&shard.term, term)) {
         if shard.holding() != Holding::Released {
-            shared.terminated_shards.fetch_add(1, Ordering::Relaxed);
+            shared.lost_shards.fetch_add(1, Ordering::Relaxed);
             shard.lose(shared);
         }
     }

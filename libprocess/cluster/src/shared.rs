@@ -55,7 +55,7 @@ pub(crate) struct Shared {
     pub(crate) storage: Storage,
     pub(crate) watches: Watches,
     /// The number of shards so far that the node has lost before it could hand them over.
-    pub(crate) terminated_shards: AtomicU64,
+    pub(crate) lost_shards: AtomicU64,
     /// The number of actors so far that have exited without completing their stop hooks.
     pub(crate) unclean_exits: AtomicU64,
     pub(crate) departure: Signal<Departure>,
@@ -216,7 +216,7 @@ impl Shared {
     pub(crate) fn terminate_shards(&self) {
         let shards = std::mem::take(&mut *self.shards.write());
         for shard in shards.values().filter(|shard| shard.holding() != Holding::Released) {
-            self.terminated_shards.fetch_add(1, Ordering::Relaxed);
+            self.lost_shards.fetch_add(1, Ordering::Relaxed);
             shard.terminate();
         }
     }

@@ -90,7 +90,7 @@ impl Losses {
     fn of(shared: &Shared) -> Self {
         Self {
             tells: shared.outbox.failures(),
-            shards: shared.terminated_shards.load(Ordering::Relaxed),
+            shards: shared.lost_shards.load(Ordering::Relaxed),
             actors: shared.unclean_exits.load(Ordering::Relaxed),
         }
     }
