@@ -18,6 +18,8 @@ mod handover;
 mod membership;
 mod metrics;
 #[cfg(unix)]
+mod outages;
+#[cfg(unix)]
 mod postgres;
 #[cfg(unix)]
 mod processes;

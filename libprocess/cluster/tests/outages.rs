@@ -105,8 +105,8 @@ impl Member {
     }
 
     async fn ask_all(&self) {
-        let idlers = self.cluster.keys("idlers").with_timeout(LONG);
-        try_join_all(keys(KEYS).map(|key| idlers.get(key).ask(&Ping))).await.unwrap();
+        let idlers = self.cluster.keys("idlers");
+        try_join_all(keys(KEYS).map(|key| idlers.get(key).with_timeout(LONG).ask(&Ping))).await.unwrap();
     }
 }
 
