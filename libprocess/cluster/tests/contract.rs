@@ -133,6 +133,34 @@ async fn check_permanent_entries(store: &dyn LeaseStore) {
     }
 }
 
+/// An entry that is new in a listing is younger than all of the previous one. The store must be empty.
+async fn check_listings_have_no_gaps(store: &dyn LeaseStore) {
+    let node = Node::builder().start().await.unwrap();
+    let (writer, reader) = (store.grant(&node, LONG).await.unwrap(), store.grant(&node, LONG).await.unwrap());
+    let recreating = async {
+        for round in 0..30 {
+            writer.create(&format!("other-{round}"), "").await.unwrap();
+            writer.create("same", "").await.unwrap();
+            let same = entries(&*writer).await.pop().unwrap();
+            writer.remove("same", same.revision).await.unwrap();
+        }
+    };
+    let reading = async {
+        let mut earlier = Vec::new();
+        loop {
+            let later = entries(&*reader).await;
+            let revision_max = earlier.last().map_or(0, |entry: &Entry| entry.revision);
+            assert!(later.iter().all(|entry| entry.revision > revision_max || earlier.contains(entry)));
+            earlier = later;
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::select! {
+        () = recreating => {}
+        () = reading => {}
+    }
+}
+
 /// Returns a socket that refuses connections.
 fn dead_server() -> TcpSocket {
     let socket = TcpSocket::new_v4().unwrap();
@@ -163,6 +191,7 @@ async fn etcd_keeps_the_contract_with_a_dead_endpoint_and_a_config_file() {
     let store = from_url(&format!("etcd://{},{}/bank", dead.local_addr().unwrap(), etcd.address)).unwrap();
     check_contract(&store, &from_url(&etcd.url("/bank/nested")).unwrap()).await;
     check_permanent_entries(&from_url(&etcd.url("/ban")).unwrap()).await;
+    check_listings_have_no_gaps(&from_url(&etcd.url("/shop")).unwrap()).await;
 }
 
 #[tokio::test]
@@ -173,6 +202,7 @@ async fn zookeeper_keeps_the_contract_with_a_dead_server_and_with_acls() {
     first_grant(&store, &Node::builder().start().await.unwrap()).await.unwrap();
     check_contract(&store, &from_url(&server.url("/bank/nested")).unwrap()).await;
     check_permanent_entries(&from_url(&server.url("/ban")).unwrap()).await;
+    check_listings_have_no_gaps(&from_url(&server.url("/shop")).unwrap()).await;
     // These share the server, which is slow to start.
     zookeeper::check_credentials(&server).await;
     zookeeper::check_prepared_path(&server).await;

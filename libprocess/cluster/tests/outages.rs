@@ -210,6 +210,26 @@ async fn tokens_rise_after_a_restore_that_no_member_has_survived() {
     service.assert_tokens_rise();
 }
 
+/// The new member finds no epoch, and has only its clock.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "takes minutes"]
+async fn tokens_rise_after_a_restore_to_before_the_cluster_began() {
+    let Some(mut etcd) = Engine::etcd() else { return };
+    let service = Service::new(from_url(&etcd.url("/bank")).unwrap(), TTL).await;
+    etcd.etcdctl("snapshot save backup").await;
+    let members = service.pair().await;
+    for member in &members {
+        member.cluster.leave().await.unwrap();
+    }
+
+    // Each join raises the epoch, which can put it that many seconds ahead of the clock.
+    sleep(Duration::from_secs(members.len() as u64)).await;
+    etcd.restore("backup").await;
+    service.wait_for_store().await;
+    service.join().await.unwrap().ask_all().await;
+    service.assert_tokens_rise();
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_etcd_refuses_a_join_and_a_leave_and_takes_no_key_down() {
     let Some(etcd) = Engine::etcd_with("http", &[SMALL_QUOTA]) else { return };

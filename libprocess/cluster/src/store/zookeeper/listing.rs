@@ -1,6 +1,6 @@
 //! Reads the entries below a path.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use futures::future::try_join_all;
 use zookeeper_client::{Client, Error, Stat};
@@ -16,29 +16,72 @@ enum Child {
     Removed,
 }
 
-/// Returns an entry for each name that the path had at one moment.
-///
-/// Names and data are read in two steps. A node that is removed in between may have been replaced by one with another
-/// name, and the listing must not miss both. So the names are then read again.
-pub(super) async fn list(client: &Client, path: &str) -> Result<Vec<Entry>, StoreError> {
-    client.sync(path).await.map_err(store_error("list", path))?;
-    let mut children = BTreeMap::new();
-    loop {
-        let names = match client.list_children(path).await {
-            Err(Error::NoNode) => Vec::new(),
-            outcome => outcome.map_err(store_error("list", path))?,
-        };
-        let unread: Vec<_> = names.iter().filter(|name| !children.contains_key(*name)).cloned().collect();
-        let found = try_join_all(unread.iter().map(|name| read(client, path, name))).await?;
-        children.extend(unread.into_iter().zip(found).filter(|(_, child)| !matches!(child, Child::Removed)));
-        if names.iter().all(|name| children.contains_key(name)) {
-            let entry = |name| match children.remove(name)? {
-                Child::Entry(entry) => Some(entry),
-                Child::Foreign | Child::Removed => None,
-            };
-            return Ok(names.iter().filter_map(entry).collect());
+impl Child {
+    fn into_entry(self) -> Option<Entry> {
+        match self {
+            Self::Entry(entry) => Some(entry),
+            Self::Foreign | Self::Removed => None,
         }
     }
+
+    fn may_be_permanent(&self) -> bool {
+        matches!(self, Self::Entry(Entry { lease: 0, .. }) | Self::Removed)
+    }
+}
+
+/// The names below the path at one moment.
+#[derive(Default)]
+struct Names {
+    names: BTreeSet<String>,
+    /// No node that had one of these names then has a greater revision.
+    revision_max: u64,
+}
+
+/// Returns the entries of one moment, apart from leased ones that have been removed since.
+///
+/// Names and data are read in two steps. A permanent entry that is removed in between has a successor with another
+/// name, and the listing must not miss both, so it then starts again. It does not for leased entries, which can
+/// change all the time.
+pub(super) async fn list(client: &Client, path: &str) -> Result<Vec<Entry>, StoreError> {
+    client.sync(path).await.map_err(store_error("list", path))?;
+    loop {
+        let first = read_names(client, path).await?;
+        let children = read_all(client, path, &first.names, first.revision_max).await?;
+        if children.iter().any(|child| matches!(child, Child::Removed)) {
+            let second = read_names(client, path).await?;
+            let added =
+                read_all(client, path, second.names.difference(&first.names), second.revision_max).await?;
+            if added.iter().any(Child::may_be_permanent) {
+                continue;
+            }
+        }
+        return Ok(children.into_iter().filter_map(Child::into_entry).collect());
+    }
+}
+
+async fn read_names(client: &Client, path: &str) -> Result<Names, StoreError> {
+    match client.get_children(path).await {
+        Ok((names, stat)) => {
+            Ok(Names { names: BTreeSet::from_iter(names), revision_max: stat.pzxid.cast_unsigned() })
+        }
+        Err(Error::NoNode) => Ok(Names::default()),
+        Err(error) => Err(store_error("list", path)(error)),
+    }
+}
+
+/// An entry above `revision_max` counts as removed. It was created again, after others that the names do not include.
+async fn read_all(
+    client: &Client,
+    path: &str,
+    names: impl IntoIterator<Item = &String>,
+    revision_max: u64,
+) -> Result<Vec<Child>, StoreError> {
+    let reads: Vec<_> = names.into_iter().map(|name| read(client, path, name)).collect();
+    let as_of_names = |child| match child {
+        Child::Entry(entry) if entry.revision > revision_max => Child::Removed,
+        child => child,
+    };
+    Ok(try_join_all(reads).await?.into_iter().map(as_of_names).collect())
 }
 
 async fn read(client: &Client, parent: &str, name: &str) -> Result<Child, StoreError> {
