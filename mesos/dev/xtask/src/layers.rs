@@ -75,7 +75,7 @@ pub const LAYERS: [&[&str]; 13] = [
 ];
 
 /// Permitted dependencies within a layer, each with its reason.
-pub const SAME_LAYER: [(&str, &str, &str); 9] = [
+pub const SAME_LAYER: [(&str, &str, &str); 10] = [
     ("mesos-cluster", "mesos-registry", "the effects of the master's model use the registry's types"),
     ("mesos-cluster", "mesos-allocation", "they also use the allocator's types, to avoid duplicating them"),
     (
@@ -84,6 +84,7 @@ pub const SAME_LAYER: [(&str, &str, &str); 9] = [
         "authorization requests use the actions and objects of the access table",
     ),
     ("mesos-jobs", "mesos-job-api", "the scheduler takes the API's requests, and builds its responses"),
+    ("libprocess-cluster", "libprocess-grpc", "etcd's API is gRPC"),
     ("stout", "libprocess-stout", "it is a re-export"),
     ("mesos-workload", "mesos-updates", "the agent's model holds the status update streams of its tasks"),
     ("mesos-workload", "mesos-access", "an executor runs as the user that was authorized"),
