@@ -1,5 +1,12 @@
 //! How to spread a service over machines, and what the cluster guarantees.
 //!
+//! | Page | Subject |
+//! |---|---|
+//! | this one | joining and leaving, who owns a key, actors that use a database of their own, and tests |
+//! | [`durable`] | state that the library stores, reminders and watchers; start here for a stateful service |
+//! | [`messages`] | asks, tells, their limits, and rolling upgrades |
+//! | [`operations`] | etcd, ZooKeeper, PostgreSQL, SQLite and the metrics |
+//!
 //! # A bank
 //!
 //! `cargo run -p libprocess-cluster --example bank` runs the program [below](#the-example). It has an actor for each
@@ -16,32 +23,46 @@
 //!    policy or [`open_to_anyone`](libprocess::NodeBuilder::open_to_anyone).
 //! 2. Build a [`Cluster`](crate::Cluster) on a [store](crate::store), and register each kind of actor with
 //!    [`keyed`](crate::Cluster::keyed) or [`singleton`](crate::Cluster::singleton). The actors are ordinary ones, with
-//!    handlers for [requests](libprocess::remote::Request).
+//!    handlers for [requests](libprocess::remote::Request). To have the compiler check the requests, declare a
+//!    [typed kind](crate::kind!).
 //! 3. [Join](crate::Cluster::join), and [ask](crate::ClusterPid::ask) any key from any node. An actor gets handles to
 //!    others from its [`Activation`](crate::Activation::keys).
 //! 4. [Leave](crate::Cluster::leave) before the program exits. A
 //!    [graceful shutdown](libprocess::Node::shutdown_gracefully) of the node includes that.
 //!
+//! Each kind is one [`Keyed`](libprocess::keyed) on each member, with the same defaults.
+//! [`keyed_with`](crate::Cluster::keyed_with) takes its builder.
+//!
 //! # Who owns a key
 //!
 //! A key belongs to one of a fixed number of shards, by its hash. Rendezvous hashing of the members' addresses says who
-//! should own each shard, so a join moves only the new member's share. A node serves a shard only while the store has an
-//! entry for it under that node's lease.
+//! should own each shard, so a join moves only the new member's share. The keys of a kind go only to members that have
+//! it. To change the number of shards, stop all nodes.
+//!
+//! A member claims a shard with an entry in the lease store, and serves it once its claim is the oldest. It hands the
+//! shard over after a successor has claimed it. A node claims nothing until a member, if there is one, has reached it
+//! at its address. After a crash of all members, a join therefore waits until their leases have expired.
 //!
 //! | Event | What happens | What callers see |
 //! |---|---|---|
 //! | A member joins or leaves | The old owner handles the requests that it has accepted, runs each actor's `on_stop`, and only then gives up the shard. | A delay. |
 //! | All members leave at once | The last to begin takes over the shards until the others have delivered their tells. | Tells that the last handlers and stop hooks send have no receiver. The leave reports them. |
 //! | A member crashes | Its shards move when its lease has expired. `on_stop` does not run. | Requests in flight fail, and [may have run](libprocess::remote::AskError::handler_may_have_run). Later ones wait. |
-//! | A member cannot reach the store | It terminates its actors before the lease can expire, and joins again when it can. | The same. |
-//! | The store is down for more than half of the TTL | All members may stop serving until it is back. | The same. |
-//! | A member reaches the store, but not other members | It keeps its shards. | Requests across the partition fail. |
+//! | A member cannot reach the store for more than half of the TTL | It admits no requests and stops its singletons, but keeps its other actors. It resumes if its lease has survived. Otherwise it runs their `on_stop`, and joins again. | Requests wait. |
+//! | The store is full, or refuses writes | Members keep serving. `join` and `leave` fail, and a graceful shutdown still runs the stop hooks. | The keys of a member that stops or crashes wait until the store accepts writes. |
+//! | The store is restored or replaced | Members whose entries are gone run `on_stop`, and join again. [Tokens](#loading-and-saving) keep rising. | A delay. |
+//! | A member reaches the store, but no longer the other members | It keeps its shards. | Requests across the partition fail. |
 //!
-//! A request runs at most once. A caller that wants to repeat one that may have run needs an idempotent handler, for
-//! example one that stores an ID of each request.
+//! # Handovers
 //!
-//! The [stop timeout](crate::ClusterBuilder::stop_timeout) limits a handover. An `on_stop` should not ask other
-//! keys, because they may be waiting for the same handover.
+//! A handover is cut off only where nothing progresses.
+//!
+//! * Stops are [paced](libprocess::keyed#many-stops-at-once). While they queue for a database, further shards wait for
+//!   their turn and keep serving. An `on_stop` should not ask other keys, which may be waiting for the same handover.
+//! * A shard keeps serving until its slow handlers have returned. An actor that stays in one handler for the
+//!   [stop timeout](crate::ClusterBuilder::stop_timeout) is terminated, and its queued requests go to the next owner.
+//! * A deferred reply whose caller is waiting gets about 15 seconds. Instead of a long poll, use a
+//!   [watch](durable#watching-a-key), or set [`REPLIES_WHEN_STOPPING`](libprocess::Process::REPLIES_WHEN_STOPPING).
 //!
 //! # Stopping a node
 //!
@@ -55,6 +76,8 @@
 //! of twice the time of a stop hook for that.
 //!
 //! # Loading and saving
+//!
+//! [Durable actors](durable) do this for you. This section is for actors with tables of their own.
 //!
 //! A lease cannot stop a process that is suspended between a check and a write, or a write that is still in the network.
 //! For a moment, an old actor can then overlap with its successor. The database must therefore decide, with the
@@ -76,17 +99,10 @@
 //! * A caller that times out or disconnects does not interrupt a handler in the middle of its save. Do not use
 //!   [`cancel_on_drop`](crate::ClusterPid::cancel_on_drop) for such requests.
 //!
-//! # Limits
-//!
-//! | What | Limit | Beyond it |
-//! |---|---|---|
-//! | An encoded request | [1 MiB](crate::ClusterBuilder::max_request_bytes) | `InvalidRequest` |
-//! | A key or the name of a kind | 1,024 bytes | `InvalidRequest` |
-//! | Requests that a node has received and not answered | 65,536 | `Overloaded` |
-//! | [Tells](crate::ClusterPid::try_tell) that a node has queued | 65,536, or 64 MiB | `Overloaded` |
-//!
-//! All members must have the same kinds and handlers. To add one, deploy it everywhere before anything sends to it. To
-//! change the number of shards, stop all nodes.
+//! A token starts with an epoch, which the lease store keeps. A member raises it when it joins, resumes or sees the
+//! store go back: above every epoch that it has seen, and to at least the Unix time in seconds. Tokens therefore keep
+//! rising after a restore. Only if no member survives it and the clocks are behind the last epoch must you set
+//! [`token_generation`](crate::ClusterBuilder::token_generation). Durable actors do not need that either.
 //!
 //! # Testing
 //!
@@ -120,3 +136,5 @@
 #![doc = concat!("```no_run\n", include_str!("../examples/bank.rs"), "```")]
 
 pub mod durable;
+pub mod messages;
+pub mod operations;

@@ -1,49 +1,56 @@
-//! Keyed actors and singletons across machines, for [libprocess].
+//! Keyed actors and singletons across machines, for [libprocess], with durable state, reminders and watchers.
 //!
 //! Each key has at most one actor in the cluster, and any node can ask it. The nodes agree on who owns a key through
-//! leases in an existing engine. Start with the [guide].
+//! leases in an existing engine. The same program runs on one node without any server. Start with the [guide].
 //!
-//! ```
+//! ```no_run
 //! use std::time::Duration;
 //!
-//! use libprocess::prelude::*;
-//! use libprocess::remote::{Json, Request};
-//! use libprocess_cluster::Cluster;
+//! use libprocess::{Node, request};
+//! use libprocess_cluster::{Cluster, Durable, Turn, kind};
 //!
-//! #[derive(serde::Serialize, serde::Deserialize)]
-//! struct Visit;
+//! request!(struct Visit -> u64);
 //!
-//! impl Request for Visit {
-//!     const NAME: &'static str = "site.Visit";
-//!     type Reply = u64;
-//!     type Codec = Json;
+//! struct Page {
+//!     visits: u64,
 //! }
 //!
-//! struct Page(u64);
+//! kind!(durable Page as "pages" { Visit => visit });
 //!
-//! impl Process for Page {
-//!     fn initialize(&mut self, cx: &mut Context<Self>) {
-//!         cx.install_request(|page, _cx, Visit| {
-//!             page.0 += 1;
-//!             page.0
-//!         });
+//! impl Durable for Page {
+//!     type State = u64;
+//!
+//!     fn state(&mut self) -> &mut u64 {
+//!         &mut self.visits
 //!     }
 //! }
 //!
-//! # libprocess::run(async {
-//! let node = Node::builder().start().await?;
-//! let cluster = Cluster::builder().spawn(&node)?;
-//! let pages = cluster.keyed("pages", Duration::from_secs(600), |_activation| Page(0))?;
-//! cluster.join().await?;
-//! assert_eq!(pages.get("/index").ask(&Visit).await?, 1);
-//! cluster.leave().await?;
-//! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
+//! impl Page {
+//!     async fn visit(&mut self, _cx: &mut Turn<Self>, _: Visit) -> u64 {
+//!         self.visits += 1;
+//!         self.visits
+//!     }
+//! }
+//!
+//! #[tokio::main]
+//! async fn main() -> Result<(), Box<dyn std::error::Error>> {
+//!     let node = Node::builder().start().await?;
+//!     let cluster = Cluster::builder().spawn(&node)?;
+//!     let pages = cluster.register(Duration::from_secs(600), |_activation| Page { visits: 0 })?;
+//!     cluster.join().await?;
+//!     // Each run of the program prints a greater number.
+//!     println!("{}", pages.get("/index").ask(&Visit).await?);
+//!     cluster.leave().await?;
+//!     Ok(())
+//! }
 //! ```
 //!
 //! # Features
 //!
 //! | Feature | Adds |
 //! |---|---|
+//! | `sqlite`, a default | `state::SqliteStore`, which builds SQLite with a C compiler |
+//! | `postgres` | `state::PostgresStore` |
 //! | `etcd` | `store::EtcdStore`, which needs no `protoc` |
 //! | `zookeeper` | `store::ZooKeeperStore` |
 

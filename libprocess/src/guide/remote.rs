@@ -162,4 +162,5 @@
 //! # One owner for each key
 //!
 //! The `libprocess-cluster` crate, in the directory `libprocess/cluster`, finds the nodes of a service and spreads
-//! [keyed actors](crate::keyed) and singletons over them. Its own guide has a complete example.
+//! [keyed actors](crate::keyed) and singletons over them. It also stores their state and reminders. Its own
+//! guide has a complete example.
