@@ -1,6 +1,7 @@
 //! Applies a batch of writes in one statement.
 
 use bytes::Bytes;
+use futures::future::try_join;
 use tokio_postgres::error::SqlState;
 use tokio_postgres::{Client, Error, Row, Statement};
 use tracing::warn;
@@ -76,7 +77,7 @@ struct Pending<'a> {
 
 impl Committer {
     pub(super) async fn prepare(client: &Client) -> Result<Self, Error> {
-        let (commit, read) = futures::try_join!(client.prepare(COMMIT), client.prepare(READ))?;
+        let (commit, read) = try_join(client.prepare(COMMIT), client.prepare(READ)).await?;
         Ok(Self { commit, read })
     }
 

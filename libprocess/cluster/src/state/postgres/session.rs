@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures::future::try_join;
 use libprocess::Node;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -160,7 +161,7 @@ impl Session {
 impl Worker {
     async fn prepare(connection: Connection) -> Result<Self, Error> {
         let client = &connection.client;
-        let (committer, due) = futures::try_join!(Committer::prepare(client), client.prepare(DUE))?;
+        let (committer, due) = try_join(Committer::prepare(client), client.prepare(DUE)).await?;
         Ok(Self { connection, committer, due })
     }
 
