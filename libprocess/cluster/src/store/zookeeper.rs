@@ -153,7 +153,7 @@ impl Lease for Session {
     }
 
     fn list(&self) -> StoreFuture<'_, Vec<Entry>> {
-        Box::pin(async { listing::list(&self.client().await?, &self.store.path).await })
+        Box::pin(async { self.lister.list(&self.client().await?, &self.store.path).await })
     }
 
     fn revoke(&self) -> StoreFuture<'_, ()> {

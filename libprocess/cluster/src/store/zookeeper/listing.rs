@@ -1,14 +1,17 @@
 //! Reads the entries below a path.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use futures::future::try_join_all;
+use futures::future::{try_join, try_join_all};
+use parking_lot::Mutex;
 use zookeeper_client::{Client, Error, Stat};
 
 use super::{PERMANENT, store_error};
 use crate::store::{Entry, StoreError};
 
 /// What a child of the path has turned out to be.
+#[derive(Clone)]
 enum Child {
     Entry(Entry),
     /// The path of another cluster, for example.
@@ -17,7 +20,7 @@ enum Child {
 }
 
 impl Child {
-    fn into_entry(self) -> Option<Entry> {
+    fn entry(&self) -> Option<&Entry> {
         match self {
             Self::Entry(entry) => Some(entry),
             Self::Foreign | Self::Removed => None,
@@ -29,59 +32,98 @@ impl Child {
     }
 }
 
-/// The names below the path at one moment.
+/// The children of the path at one moment.
 #[derive(Default)]
-struct Names {
-    names: BTreeSet<String>,
-    /// No node that had one of these names then has a greater revision.
-    revision_max: u64,
+struct Snapshot {
+    children: BTreeMap<String, Child>,
+    /// That of the path, if it existed.
+    stat: Option<Stat>,
 }
 
-/// Returns the entries of one moment, apart from leased ones that have been removed since.
-///
-/// Names and data are read in two steps. A permanent entry that is removed in between has a successor with another
-/// name, and the listing must not miss both, so it then starts again. It does not for leased entries, which can
-/// change all the time.
-pub(super) async fn list(client: &Client, path: &str) -> Result<Vec<Entry>, StoreError> {
-    client.sync(path).await.map_err(store_error("list", path))?;
-    loop {
-        let first = read_names(client, path).await?;
-        let children = read_all(client, path, &first.names, first.revision_max).await?;
-        if children.iter().any(|child| matches!(child, Child::Removed)) {
-            let second = read_names(client, path).await?;
-            let added =
-                read_all(client, path, second.names.difference(&first.names), second.revision_max).await?;
-            if added.iter().any(Child::may_be_permanent) {
-                continue;
+impl Snapshot {
+    /// Returns whether each name that both have is still the same node. The path's `cversion` counts creations and
+    /// removals, so the names that have come and gone must account for all of them.
+    fn is_continued_by(&self, names: &BTreeSet<String>, later: &Stat) -> bool {
+        let kept = names.iter().filter(|name| self.children.contains_key(*name)).count();
+        let changes = (names.len() - kept) + (self.children.len() - kept);
+        self.stat.is_some_and(|earlier| {
+            earlier.czxid == later.czxid
+                && earlier.pzxid <= later.pzxid
+                && usize::try_from(later.cversion.wrapping_sub(earlier.cversion)) == Ok(changes)
+        })
+    }
+
+    /// Takes the next snapshot. Entries never change, so it reads only those that may be new.
+    async fn next(&self, client: &Client, path: &str) -> Result<Self, StoreError> {
+        // The requests of a session are ordered, so the second need not wait for the response to the first.
+        let (names, stat) = match try_join(client.sync(path), client.get_children(path)).await {
+            Ok(((), (names, stat))) => (BTreeSet::from_iter(names), stat),
+            Err(Error::NoNode) => return Ok(Self::default()),
+            Err(error) => return Err(store_error("list", path)(error)),
+        };
+        let known = Some(&self.children).filter(|_| self.is_continued_by(&names, &stat));
+        let mut children = BTreeMap::new();
+        let mut unread = Vec::new();
+        for name in names {
+            match known.and_then(|known| known.get(&name)) {
+                Some(Child::Removed) | None => unread.push(name),
+                Some(child) => _ = children.insert(name, child.clone()),
             }
         }
-        return Ok(children.into_iter().filter_map(Child::into_entry).collect());
+        let found = try_join_all(unread.iter().map(|name| read(client, path, name))).await?;
+        let as_of_names = |child| match child {
+            // It was created again, perhaps after others that the names do not include.
+            Child::Entry(entry) if entry.revision > stat.pzxid.cast_unsigned() => Child::Removed,
+            child => child,
+        };
+        children.extend(unread.into_iter().zip(found.into_iter().map(as_of_names)));
+        Ok(Self { children, stat: Some(stat) })
+    }
+
+    fn is_complete(&self) -> bool {
+        !self.children.values().any(|child| matches!(child, Child::Removed))
+    }
+
+    fn may_add_permanent_entry_to(&self, earlier: &Self) -> bool {
+        self.children
+            .iter()
+            .any(|(name, child)| child.may_be_permanent() && !earlier.children.contains_key(name))
+    }
+
+    fn entries(&self) -> Vec<Entry> {
+        self.children.values().filter_map(Child::entry).cloned().collect()
     }
 }
 
-async fn read_names(client: &Client, path: &str) -> Result<Names, StoreError> {
-    match client.get_children(path).await {
-        Ok((names, stat)) => {
-            Ok(Names { names: BTreeSet::from_iter(names), revision_max: stat.pzxid.cast_unsigned() })
+/// Lists a path. While nothing changes, that takes one round trip, however many entries there are.
+#[derive(Default)]
+pub(super) struct Lister {
+    latest: Mutex<Arc<Snapshot>>,
+}
+
+impl Lister {
+    /// Returns the entries of one moment, apart from leased ones that have been removed since.
+    ///
+    /// Names and data are read in two steps. A permanent entry that is removed in between has a successor with another
+    /// name, and the listing must not miss both. Leased entries can change all the time, so it does not wait for those.
+    pub(super) async fn list(&self, client: &Client, path: &str) -> Result<Vec<Entry>, StoreError> {
+        let mut snapshot = self.refresh(client, path).await?;
+        while !snapshot.is_complete() {
+            let later = self.refresh(client, path).await?;
+            if !later.is_complete() && !later.may_add_permanent_entry_to(&snapshot) {
+                break;
+            }
+            snapshot = later;
         }
-        Err(Error::NoNode) => Ok(Names::default()),
-        Err(error) => Err(store_error("list", path)(error)),
+        Ok(snapshot.entries())
     }
-}
 
-/// An entry above `revision_max` counts as removed. It was created again, after others that the names do not include.
-async fn read_all(
-    client: &Client,
-    path: &str,
-    names: impl IntoIterator<Item = &String>,
-    revision_max: u64,
-) -> Result<Vec<Child>, StoreError> {
-    let reads: Vec<_> = names.into_iter().map(|name| read(client, path, name)).collect();
-    let as_of_names = |child| match child {
-        Child::Entry(entry) if entry.revision > revision_max => Child::Removed,
-        child => child,
-    };
-    Ok(try_join_all(reads).await?.into_iter().map(as_of_names).collect())
+    async fn refresh(&self, client: &Client, path: &str) -> Result<Arc<Snapshot>, StoreError> {
+        let latest = Arc::clone(&self.latest.lock());
+        let next = Arc::new(latest.next(client, path).await?);
+        *self.latest.lock() = Arc::clone(&next);
+        Ok(next)
+    }
 }
 
 async fn read(client: &Client, parent: &str, name: &str) -> Result<Child, StoreError> {

@@ -7,6 +7,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
 use zookeeper_client::{Client, Connector, Error, SessionInfo, SessionState};
 
+use super::listing::Lister;
 use super::{ZooKeeperStore, store_error};
 use crate::store::StoreError;
 
@@ -15,6 +16,7 @@ const CONNECTION_TIMEOUT_MIN: Duration = Duration::from_millis(500);
 pub(super) struct Session {
     pub(super) store: ZooKeeperStore,
     pub(super) ttl: Duration,
+    pub(super) lister: Lister,
     info: SessionInfo,
     /// Locked while it connects or closes. There must be no second client, because dropping one closes the session.
     link: tokio::sync::Mutex<Link>,
@@ -49,6 +51,7 @@ impl Session {
         let session = Arc::new(Self {
             store: store.clone(),
             ttl,
+            lister: Lister::default(),
             info: client.session().clone(),
             link: Link::Open(client).into(),
             wanted_until: Mutex::new(Instant::now() + ttl),
