@@ -172,8 +172,8 @@ impl<K: Key, P: Process> Keyed<K, P> {
         queue.map_or_else(|| Future::ready(()), |queue| queue.stop())
     }
 
-    /// Rejects new messages, and stops all actors after they have handled the queued ones. Deferred replies get half
-    /// of the timeout. The future completes when they have stopped, or when the
+    /// Rejects new messages, and stops all actors after they have handled the queued ones. Deferred replies get 2.5
+    /// seconds, or half of a timeout that you have set. The future completes when the actors have stopped, or when the
     /// [shutdown timeout](KeyedBuilder::shutdown) has expired. It fails if anything was lost meanwhile: an actor has
     /// exited without completing [`on_stop`](Process::on_stop), or a queued message or a reply was dropped.
     pub fn shutdown(&self) -> Future<()> {
@@ -197,9 +197,9 @@ impl<K: Key, P: Process> KeyedBuilder<K, P> {
     /// Sets how long an actor may take to stop, which is also the limit for a [shutdown](Keyed::shutdown) of all of
     /// them.
     ///
-    /// By default, both are cut off after five seconds without progress. The stop of an actor makes progress while
+    /// By default, both are cut off after 30 seconds without progress. The stop of an actor makes progress while
     /// stops that began before it complete, so it can wait behind them for a store. Concurrent stops may also
-    /// take turns at a store: while any of their hooks gets ahead, each adds five seconds, up to five minutes.
+    /// take turns at a store: while any of their hooks gets ahead, each adds 30 seconds, up to five minutes.
     pub fn shutdown(mut self, shutdown: Shutdown) -> Self {
         self.settings.shutdown = Some(shutdown);
         self

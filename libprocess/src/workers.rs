@@ -30,6 +30,9 @@ pub(crate) use registry::{AnyManaged, Managers};
 
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// The default for keyed actors, whose stop hooks save to the store from which their starts load.
+const KEYED_STOP_TIMEOUT: Duration = START_TIMEOUT;
+
 /// The settings of all queues of one manager.
 #[derive(Debug, Clone)]
 pub(crate) struct Settings {
@@ -82,7 +85,15 @@ impl Settings {
     }
 
     fn shutdown_timeout(&self) -> Option<Duration> {
-        self.shutdown.unwrap_or_default().timeout()
+        match self.shutdown {
+            None if self.is_keyed() => Some(KEYED_STOP_TIMEOUT),
+            shutdown => shutdown.unwrap_or_default().timeout(),
+        }
+    }
+
+    /// Returns how long a stop waits for what may in turn be waiting for it, such as a deferred reply.
+    fn patience(&self) -> Duration {
+        self.shutdown.unwrap_or_default().timeout().unwrap_or(Duration::MAX) / 2
     }
 }
 

@@ -249,9 +249,9 @@ fn members_that_stop_together_run_their_stop_hooks_at_the_same_time() {
         let members = fixture.members::<3>();
         let lists = members[0].1.keys("lists");
         keys(30).for_each(|key| drop(fixture.wait(lists.get(key).ask(&Do::Append(0))).unwrap()));
-        fixture.records.lock().extra_stop_time = Duration::from_secs(4);
+        fixture.records.lock().extra_stop_time = Duration::from_secs(8);
         let stops =
-            members.map(|(id, _)| fixture.sim.get(id).unwrap().shutdown_gracefully(Duration::from_secs(5)));
+            members.map(|(id, _)| fixture.sim.get(id).unwrap().shutdown_gracefully(Duration::from_secs(10)));
         assert_eq!(fixture.wait(futures::future::join_all(stops)), [true; 3]);
         assert!(keys(30).all(|key| fixture.records.lock().saved.contains_key(&key)));
     });

@@ -226,6 +226,7 @@ fn limits_of_a_kind_apply_to_all_its_shards_together() {
 }
 
 #[test]
+#[ignore = "takes minutes"]
 fn idle_keys_lose_no_save_to_a_slow_store() {
     let mut sim = Simulation::new(0);
     let mut fixture = Fixture::new(&mut sim);

@@ -80,4 +80,4 @@
 //! | Setting | Without it |
 //! |---|---|
 //! | [`max_active`](crate::keyed::KeyedBuilder::max_active) | memory grows with the keys used within the idle timeout |
-//! | [`shutdown`](crate::keyed::KeyedBuilder::shutdown) | a save is cut off, and reported as lost, after five seconds in which no other has got ahead |
+//! | [`shutdown`](crate::keyed::KeyedBuilder::shutdown) | a save is cut off, and reported as lost, after 30 seconds in which no other has got ahead |

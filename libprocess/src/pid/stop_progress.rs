@@ -16,6 +16,9 @@ use parking_lot::Mutex;
 /// The limit on that factor.
 const SHARERS_MAX: u32 = 60;
 
+/// The limit on the timeout of a stop after that multiplication.
+const SHARED_STOP_MAX: Duration = Duration::from_secs(300);
+
 /// Stops that begin within this fraction of the timeout share a record, so memory does not grow with their rate.
 const RECORDS_PER_TIMEOUT: u32 = 100;
 
@@ -97,8 +100,13 @@ impl StopProgress {
         timeout: Duration,
         sharers: u32,
     ) -> Option<Duration> {
+        self.time_left(since, now, timeout, shared(timeout, sharers).min(SHARED_STOP_MAX.max(timeout)))
+    }
+
+    /// `extended` replaces the timeout while any hook gets ahead.
+    fn time_left(&self, since: Time, now: Time, timeout: Duration, extended: Duration) -> Option<Duration> {
         let latest = self.active_at();
-        let while_shared = timeout.saturating_mul(sharers.clamp(1, SHARERS_MAX)).saturating_sub(now - since);
+        let while_shared = extended.saturating_sub(now - since);
         let while_silent = timeout.saturating_sub(now - since.max(latest).min(now));
         let left = while_shared.min(while_silent);
         (!left.is_zero()).then_some(left)
@@ -112,7 +120,7 @@ impl StopProgress {
     /// Like [`StopProgress::next_check`], for a start. One that has been overtaken does not wait in line.
     pub(super) fn next_start_check(&self, began: Time, now: Time, timeout: Duration) -> Option<Duration> {
         let is_overtaken = *self.youngest_start.lock() > began;
-        self.next_check(began, now, timeout, self.running()).filter(|_| !is_overtaken)
+        self.time_left(began, now, timeout, shared(timeout, self.running())).filter(|_| !is_overtaken)
     }
 
     pub(super) fn record(&self, began: Time, now: Time, timeout: Duration) {
@@ -133,6 +141,10 @@ impl StopProgress {
         let earlier = stops.partition_point(|(other, _)| *other <= began);
         earlier.checked_sub(1).map_or(began, |last| stops[last].1.max(began))
     }
+}
+
+fn shared(timeout: Duration, sharers: u32) -> Duration {
+    timeout.saturating_mul(sharers.clamp(1, SHARERS_MAX))
 }
 
 #[cfg(test)]

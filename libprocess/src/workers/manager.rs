@@ -54,7 +54,7 @@ impl<P: Process> Manager<P> {
         let number = self.timers;
         self.timers += 1;
         let queue = Arc::clone(slot.queue());
- self.delayed.insert(number, (queue, Box::new(|manager, cx| manager.start(cx, slot))));
+        self.delayed.insert(number, (queue, Box::new(|manager, cx| manager.start(cx, slot))));
         let wait = if self.managed.is_closed() { wait.min(SHUTDOWN_BACKOFF_MAX) } else { wait };
         cx.spawn_timer(wait, move |manager, cx| {
             if let Some((_, retry)) = manager.delayed.remove(&number) {
@@ -167,7 +167,7 @@ impl<P: Process> Manager<P> {
         let Some(timeout) = self.managed.settings.shutdown_timeout() else { return };
         self.managed.note_progress();
         if self.managed.settings.is_keyed() {
-            self.release_stores_if_stalled(cx, timeout / 2);
+            self.release_stores_if_stalled(cx, self.managed.settings.patience());
         }
         cx.spawn_timer(timeout, move |manager, cx| manager.check_shutdown(cx, timeout));
     }

@@ -69,7 +69,7 @@ impl<P: Process> Slot<P> {
         let cell = cx.node().spawn_generated(process, |cell: &ProcessCell<P>| {
             supervise(&(Arc::clone(cell) as _), self.supervision(cx));
             let group = self.queue.factory.group().map(|group| group.id);
- managed.state.lock().identities.insert(cell.identity(), group);
+            managed.state.lock().identities.insert(cell.identity(), group);
             self.queue.state.lock().roster.occupy(self.index, Pid { shared: Arc::clone(cell) });
             Arc::clone(cell)
         });

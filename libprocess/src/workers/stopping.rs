@@ -161,12 +161,12 @@ impl<P: Process> WorkQueue<P> {
         self.state.lock().idle_check = Some(timer);
     }
 
-    /// Stops a worker that takes no more messages. Its deferred replies get half of the shutdown timeout, and at most
+    /// Stops a worker that takes no more messages. Its deferred replies get the patience of the settings, and at most
     /// a quarter of what the shutdown of the node has left.
     pub(super) fn stop_after_replies(self: Arc<Self>, slot: usize, cx: &Context<P>) {
-        let timeout = self.managed.settings.shutdown_timeout().unwrap_or(Duration::MAX);
+        let patience = self.managed.settings.patience();
         let left = cx.node().stop_deadline().map_or(Duration::MAX, |at| at.max(cx.now()) - cx.now());
-        let patience = if P::REPLIES_WHEN_STOPPING { Duration::ZERO } else { (timeout / 2).min(left / 4) };
+        let patience = if P::REPLIES_WHEN_STOPPING { Duration::ZERO } else { patience.min(left / 4) };
         self.await_replies(slot, cx, patience);
     }
 

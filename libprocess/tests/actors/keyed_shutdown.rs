@@ -171,7 +171,7 @@ async fn hung_store_ends_a_shutdown_after_about_the_timeout() {
     deposit(&accounts, 3000).await;
     let began = Instant::now();
     assert!(accounts.shutdown().await.is_err());
-    assert_eq!(began.elapsed().as_secs(), 5);
+    assert_eq!(began.elapsed().as_secs(), 30);
 }
 
 #[tokio::test(start_paused = true)]

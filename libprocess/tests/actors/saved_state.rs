@@ -155,7 +155,7 @@ async fn hanging_save_ends_although_later_ones_make_progress() {
     let keyed = counters(&node).0.spawn(&node);
     add(&keyed, HANGING);
     let stopped = keyed.stop(&HANGING);
-    for key in 0..6 {
+    for key in 0..31 {
         tokio::time::sleep(SECOND).await;
         add(&keyed, key);
         keyed.stop(&key).await.unwrap();
