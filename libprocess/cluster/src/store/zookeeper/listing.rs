@@ -61,7 +61,7 @@ impl Snapshot {
             Err(Error::NoNode) => return Ok(Self::default()),
             Err(error) => return Err(store_error("list", path)(error)),
         };
-        let known = Some(&self.children).filter(|_| self.is_continued_by(&names, &stat));
+        let known = self.is_continued_by(&names, &stat).then_some(&self.children);
         let mut children = BTreeMap::new();
         let mut unread = Vec::new();
         for name in names {
