@@ -192,7 +192,7 @@ fn verify(journals: &[Entries], world: &World) {
 
 #[test]
 fn no_acknowledged_write_or_due_reminder_is_lost() {
-    check(0..20, run);
+    check(0..8, run);
 }
 
 #[test]

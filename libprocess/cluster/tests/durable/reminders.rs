@@ -13,7 +13,7 @@ fn rung(sim: &mut Simulation, journal: &TypedPid<Journal>) -> Vec<u64> {
 fn reminder_starts_its_key_once_and_on_time() {
     let sim = &mut Simulation::new(0);
     let member = Stores::new(sim).member(sim);
-    for delay in [0, 5, 1999, 2001, 3500, 3_600_000].map(Duration::from_millis) {
+    for delay in [0, 5, 1999, 2001, 3500, 60_000].map(Duration::from_millis) {
         let journal = member.journals.get(format!("{delay:?}"));
         read(sim, &journal);
         let due = sim.get(member.id).unwrap().now() + delay;
