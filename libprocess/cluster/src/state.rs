@@ -46,7 +46,6 @@ use futures::future::BoxFuture;
 use libprocess::Node;
 #[cfg(feature = "postgres")]
 pub use postgres::PostgresStore;
-use serde::{Deserialize, Serialize};
 pub use simulated::SimulatedStore;
 #[cfg(feature = "sqlite")]
 pub use sqlite::SqliteStore;
@@ -91,7 +90,7 @@ pub enum Sharing {
 }
 
 /// Identifies a row. Both texts have at most 1,024 bytes, and the key may contain any character.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RowId {
     /// The name of the kind.
     pub kind: String,
@@ -153,13 +152,14 @@ pub enum Outcome {
     Claimed(Option<Bytes>),
     /// The row is saved or removed.
     Done,
-    /// Nothing has changed. A claim also returns the token that has prevented it. A write that exceeds a limit,
-    /// or that a constraint of the database refuses, ends this way without a token.
+    /// Nothing has changed. A claim also returns the token that has prevented it.
     Fenced(Option<FencingToken>),
+    /// Nothing has changed, because the write exceeds a limit, or a constraint of the database forbids it.
+    Refused,
 }
 
 /// A row that has a reminder. The order is that of the fields, with texts compared by their bytes.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Due {
     /// The time of its next reminder, in milliseconds since the Unix epoch.
     pub at: i64,
@@ -168,7 +168,7 @@ pub struct Due {
 }
 
 /// The failure of an operation on a state store.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum StateError {
     /// The store cannot be reached, is full or is read-only. A later attempt may succeed.

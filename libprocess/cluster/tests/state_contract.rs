@@ -198,7 +198,10 @@ async fn check_names(user: &User<'_>) {
 async fn check_limits(user: &User<'_>) {
     let longest = RowId { kind: noise(1024, 1), key: noise(1024, 2) };
     let of_longest = |write| Write { row: longest.clone(), ..write };
-    assert_eq!(user.commit(&[claim(&noise(9000, 3), 1), of_longest(claim("", 1))]).await, [FENCED, BLANK]);
+    assert_eq!(
+        user.commit(&[claim(&noise(9000, 3), 1), of_longest(claim("", 1))]).await,
+        [Outcome::Refused, BLANK]
+    );
     assert_eq!(user.write(of_longest(remind("", 1, 0))).await, Outcome::Done);
     assert_eq!(user.due(None, 0, 9).await, [Due { at: 0, row: longest.clone() }]);
 
@@ -207,7 +210,7 @@ async fn check_limits(user: &User<'_>) {
     user.commit(&[claim("e1", 1), claim("e2", 1)]).await;
     let writes =
         [save("e1", 1, 1, too_large), save("e2", 1, 0, ""), of_longest(save("", 1, 2, largest.clone()))];
-    assert_eq!(user.commit(&writes).await, [FENCED, FENCED, Outcome::Done]);
+    assert_eq!(user.commit(&writes).await, [Outcome::Refused, Outcome::Refused, Outcome::Done]);
     assert!(user.write(of_longest(claim("", 2))).await == claimed(largest));
 }
 
@@ -262,7 +265,7 @@ async fn check_races(users: &[User<'_>]) {
                 match outcome {
                     Outcome::Claimed(record) => assert!(record < Some(number.to_string().into())),
                     Outcome::Fenced(holder) => assert!(holder > Some(token(number))),
-                    Outcome::Done => panic!("a claim is done"),
+                    outcome => panic!("a claim has ended with {outcome:?}"),
                 }
             }
         });

@@ -25,6 +25,8 @@ pub(super) enum RowError {
     Store(#[from] StateError),
     #[error("a newer actor has claimed the key")]
     Fenced,
+    #[error("the state store has refused the write; the owner's log has the reason")]
+    Refused,
     #[error(transparent)]
     Record(#[from] RecordError),
     #[error(transparent)]
@@ -77,7 +79,8 @@ impl Row {
                 self.shared.raise_epoch_above(token);
                 Err(RowError::Fenced)
             }
-            Outcome::Fenced(None) | Outcome::Done => Err(RowError::Fenced),
+            Outcome::Fenced(None) => Err(RowError::Fenced),
+            Outcome::Refused | Outcome::Done => Err(RowError::Refused),
         }
     }
 
@@ -114,7 +117,8 @@ impl Row {
         self.content = Content::Changed;
         match self.write(action, SAVE_PATIENCE).await? {
             Outcome::Done => Ok(()),
-            Outcome::Claimed(_) | Outcome::Fenced(_) => Err(RowError::Fenced),
+            Outcome::Fenced(_) => Err(RowError::Fenced),
+            Outcome::Refused | Outcome::Claimed(_) => Err(RowError::Refused),
         }
     }
 

@@ -1,18 +1,19 @@
 //! The state store for simulations.
 
 mod table;
-mod wire;
 
+use std::collections::BTreeMap;
+use std::fmt;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use libprocess::remote::{RemotePid, Request};
+use libprocess::remote::RemotePid;
 use libprocess::{Context, Node, Process, Upid};
 use parking_lot::Mutex;
+use tokio::sync::oneshot;
 
 use self::table::Table;
-use self::wire::{Commit, ListDue, Open};
 use super::{Due, Outcome, RowId, Sharing, StateError, StateFuture, StateStore, Write};
 
 const ID: &str = "state-store";
@@ -22,11 +23,21 @@ const ID: &str = "state-store";
 /// rows survive a crash.
 ///
 /// Unlike the real stores, it does not enforce [`Sharing::Alone`].
-#[derive(Debug, Clone, Default)]
+#[derive(Clone, Default)]
 pub struct SimulatedStore(Arc<Mutex<Disk>>);
 
-#[derive(Debug, Default)]
+libprocess::request!(
+    /// Runs an operation. Only its number crosses the simulated network, so records need no encoding.
+    struct Run(u64) -> () as "libprocess.cluster.RunStateOperation"
+);
+
+type Operation = Box<dyn FnOnce(&mut Disk) + Send>;
+
+#[derive(Default)]
 struct Disk {
+    /// The operations that have been sent and have not arrived, by number.
+    sent: BTreeMap<u64, Operation>,
+    last_number: u64,
     table: Table,
     /// Empty until a node serves the store.
     id: String,
@@ -50,10 +61,11 @@ struct Server(Arc<Mutex<Disk>>);
 
 impl Process for Server {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.install_request(|server, _cx, Open| server.0.lock().id.clone());
-        cx.install_request(|server, _cx, Commit(writes)| server.0.lock().commit(writes));
-        cx.install_request(|server, _cx, ListDue { after, until, limit }| {
-            server.0.lock().table.due(after.as_ref(), until, limit)
+        cx.install_request(|server, _cx, Run(number)| {
+            let mut disk = server.0.lock();
+            if let Some(operation) = disk.sent.remove(&number) {
+                operation(&mut disk);
+            }
         });
     }
 }
@@ -99,22 +111,42 @@ impl SimulatedStore {
         self.0.lock().table.record(&RowId { kind: kind.to_owned(), key: key.to_owned() })
     }
 
-    async fn ask<Q: Request>(&self, node: &Node, request: Q) -> Result<Q::Reply, StateError> {
-        let address = self.0.lock().address;
-        let address = address.ok_or_else(|| StateError::Unavailable("no node serves it".to_owned()))?;
-        let asking = RemotePid::new(node, Upid::new(ID, address)).run_to_completion().ask(&request);
-        asking.await.map_err(|error| StateError::Unavailable(error.to_string()))
+    /// Has the serving node run `operation`, and waits for its reply.
+    async fn run<T: Send + 'static>(
+        &self,
+        node: &Node,
+        operation: impl FnOnce(&mut Disk) -> T + Send + 'static,
+    ) -> Result<T, StateError> {
+        let unavailable = |cause: &dyn fmt::Display| StateError::Unavailable(cause.to_string());
+        let (sender, mut result) = oneshot::channel();
+        let (address, number) = {
+            let disk = &mut *self.0.lock();
+            let address = disk.address.ok_or_else(|| unavailable(&"no node serves it"))?;
+            disk.last_number += 1;
+            disk.sent.insert(disk.last_number, Box::new(|disk| _ = sender.send(operation(disk))));
+            (address, disk.last_number)
+        };
+        let server = RemotePid::new(node, Upid::new(ID, address)).run_to_completion();
+        server.ask(&Run(number)).await.map_err(|error| unavailable(&error))?;
+        result.try_recv().map_err(|error| unavailable(&error))
+    }
+}
+
+impl fmt::Debug for SimulatedStore {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SimulatedStore").field("rows", &self.rows()).finish_non_exhaustive()
     }
 }
 
 impl StateStore for SimulatedStore {
     fn open<'a>(&'a self, node: &'a Node, _sharing: Sharing) -> StateFuture<'a, String> {
-        Box::pin(self.ask(node, Open))
+        Box::pin(self.run(node, |disk| disk.id.clone()))
     }
 
     fn commit<'a>(&'a self, node: &'a Node, writes: &'a [Write]) -> StateFuture<'a, Vec<Outcome>> {
         Box::pin(async move {
-            let outcomes = self.ask(node, Commit(writes.to_vec())).await?;
+            let writes = writes.to_vec();
+            let outcomes = self.run(node, |disk| disk.commit(writes)).await?;
             outcomes.ok_or_else(|| StateError::Unavailable("it refuses writes".to_owned()))
         })
     }
@@ -126,6 +158,7 @@ impl StateStore for SimulatedStore {
         until: i64,
         limit: usize,
     ) -> StateFuture<'a, Vec<Due>> {
-        Box::pin(self.ask(node, ListDue { after: after.cloned(), until, limit }))
+        let after = after.cloned();
+        Box::pin(self.run(node, move |disk| disk.table.due(after.as_ref(), until, limit)))
     }
 }

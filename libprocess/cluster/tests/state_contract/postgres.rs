@@ -104,7 +104,10 @@ async fn hung_refused_and_read_only_commits_leave_the_store_usable() {
     execute(&admin, &["ROLLBACK", "ALTER TABLE libprocess_actors ADD CHECK (key <> 'bad')"]).await;
 
     let keys = ["c", "a", "bad", "b", "d"];
-    assert_eq!(user.commit(&keys.map(|key| claim(key, 1))).await, [BLANK, BLANK, FENCED, BLANK, BLANK]);
+    assert_eq!(
+        user.commit(&keys.map(|key| claim(key, 1))).await,
+        [BLANK, BLANK, Outcome::Refused, BLANK, BLANK]
+    );
 
     let full = "CREATE FUNCTION fill() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
         CREATE TRIGGER fill BEFORE INSERT ON libprocess_actors EXECUTE FUNCTION fill()";

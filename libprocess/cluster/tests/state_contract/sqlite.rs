@@ -80,7 +80,10 @@ async fn a_refused_write_does_not_fail_its_batch() {
     let trigger = "CREATE TRIGGER veto BEFORE INSERT ON libprocess_actors WHEN new.key = CAST('bad' AS BLOB)
         BEGIN SELECT raise(ABORT, 'no'); END";
     Connection::open(&path).unwrap().execute_batch(trigger).unwrap();
-    assert_eq!(user.commit(&[claim("a", 1), claim("bad", 1), claim("c", 1)]).await, [BLANK, FENCED, BLANK]);
+    assert_eq!(
+        user.commit(&[claim("a", 1), claim("bad", 1), claim("c", 1)]).await,
+        [BLANK, Outcome::Refused, BLANK]
+    );
     assert_eq!(
         user.commit(&[save("a", 1, 1, ""), save("c", 1, 1, "")]).await,
         [Outcome::Done, Outcome::Done]

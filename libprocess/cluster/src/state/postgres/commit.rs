@@ -83,7 +83,7 @@ impl Committer {
 
     /// If the server refuses a write, for example for a constraint, the batch is halved until that write is alone.
     pub(super) async fn commit(&self, client: &Client, writes: &[Write]) -> Result<Vec<Outcome>, Error> {
-        let mut outcomes = vec![Outcome::Fenced(None); writes.len()];
+        let mut outcomes = vec![Outcome::Refused; writes.len()];
         let mut pending: Vec<_> = (writes.iter().zip(&mut outcomes))
             .filter(|(write, _)| write.is_within_limits())
             .map(|(write, outcome)| Pending { write, outcome })

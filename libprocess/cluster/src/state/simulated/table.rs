@@ -26,7 +26,7 @@ struct Row {
 impl Table {
     pub(super) fn apply(&mut self, write: Write) -> Outcome {
         if !write.is_within_limits() {
-            return Outcome::Fenced(None);
+            return Outcome::Refused;
         }
         let Write { row: id, token, action } = write;
         match (action, self.rows.entry(id)) {

@@ -114,7 +114,7 @@ pub(super) fn commit(connection: &mut Connection, writes: &[Write]) -> Result<Ve
         outcomes.push(match result {
             Err(error) if is_refused => {
                 warn!(kind = write.row.kind, %error, "SQLite has refused the write of an actor");
-                Outcome::Fenced(None)
+                Outcome::Refused
             }
             result => result?,
         });
@@ -125,7 +125,7 @@ pub(super) fn commit(connection: &mut Connection, writes: &[Write]) -> Result<Ve
 
 fn apply(connection: &Connection, write: &Write) -> Result<Outcome> {
     if !write.is_within_limits() {
-        return Ok(Outcome::Fenced(None));
+        return Ok(Outcome::Refused);
     }
     let kind = write.row.kind.as_bytes();
     let key = write.row.key.as_bytes();
