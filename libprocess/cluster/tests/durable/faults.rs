@@ -52,9 +52,14 @@ async fn write(world: &SharedWorld, journal: TypedPid<Journal>, delay: Option<Du
 async fn watch(world: SharedWorld, index: usize, key: u64, journal: TypedPid<Journal>) {
     let mut updates = journal.watch();
     let mut previous = None;
+    let mut may_repeat = false;
     while let Some(update) = updates.next().await {
-        let Ok(update) = update else { continue };
-        if let Some(previous) = previous.replace(update.revision) {
+        let Ok(update) = update else {
+            may_repeat = true;
+            continue;
+        };
+        let is_repeated = std::mem::take(&mut may_repeat) && previous == Some(update.revision);
+        if let Some(previous) = previous.replace(update.revision).filter(|_| !is_repeated) {
             assert_eq!(update.revision, previous + update.missed + 1, "a gap was not reported");
         }
         let mut world = world.lock();
