@@ -76,7 +76,7 @@ metrics! {
         saves: "Changes that durable actors have saved.",
         saves_failed: "Durable actors that have ended because they could not save.",
         reminders_fired: "Reminders whose handlers have finished.",
-        reminders_postponed: "Reminders that were put off because their request is unknown or its handler panics.",
+        reminders_postponed: "Reminders that were put off because they could not be handled.",
         reminder_scans_failed: "Reads of the due reminders from the state store that have failed.",
     }
     flags {

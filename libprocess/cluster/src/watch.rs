@@ -15,7 +15,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use backlog::Notice;
-pub(crate) use backlog::Snapshot;
+pub(crate) use backlog::{Position, Snapshot};
 pub(crate) use feeds::{Feeds, OPEN, POLL};
 use follower::{Followers, Watcher};
 use futures::stream::{BoxStream, unfold};
@@ -52,28 +52,30 @@ pub struct Update<S> {
 /// It follows the key from owner to owner. A watcher that is slow or cut off skips revisions, is
 /// [told how many](Update::missed), and always arrives at the latest state.
 ///
-/// An error says that the key has been out of reach for 30 seconds or is invalid, or that a state cannot be decoded.
-/// The stream goes on after it, and ends when this node leaves the cluster.
+/// An error says that the key has been out of reach for at least 30 seconds or is invalid, or that a state has a later
+/// [version](Durable::VERSION). The stream goes on after it with the current state, even if that is unchanged. It
+/// ends when this node leaves the cluster.
 #[must_use = "dropping it ends the subscription"]
 pub struct Watch<A: Durable>(BoxStream<'static, Result<Update<A::State>, AskError>>);
 
 impl<A: Durable> Watch<A> {
     pub(crate) fn new(key: &ClusterPid) -> Self {
-        let next = async |(watcher, previous): (Watcher, Option<u64>)| {
-            let item = match watcher.next().await? {
-                Notice::Changed(snapshot) => Self::decode(&snapshot, previous),
-                Notice::Interrupted(error) => Err(error),
+        let next = async |(watcher, previous): (Watcher, Option<Position>)| {
+            let (item, position) = match watcher.next().await? {
+                Notice::Changed(snapshot) => (Self::decode(&snapshot, previous), Some(snapshot.position)),
+                Notice::Interrupted(error) => (Err(error), None),
             };
-            let revision = item.as_ref().map_or(previous, |update| Some(update.revision));
-            Some((item, (watcher, revision)))
+            let latest = position.filter(|_| item.is_ok()).or(previous);
+            Some((item, (watcher, latest)))
         };
         Self(unfold((Watcher::new(key), None), next).fuse().boxed())
     }
 
-    fn decode(snapshot: &Snapshot, previous: Option<u64>) -> Result<Update<A::State>, AskError> {
+    fn decode(snapshot: &Snapshot, previous: Option<Position>) -> Result<Update<A::State>, AskError> {
         let state = decode_for_watcher::<A>(snapshot.version, &snapshot.state)
             .map_err(|error| AskError::InvalidReply(error.to_string()))?;
-        Ok(Update { state, revision: snapshot.revision, missed: snapshot.missed_since(previous) })
+        let missed = previous.map_or(0, |previous| snapshot.position.missed_since(previous));
+        Ok(Update { state, revision: snapshot.position.revision, missed })
     }
 }
 

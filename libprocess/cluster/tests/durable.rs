@@ -23,7 +23,7 @@ request!(struct Remind { item: u64, delay: Duration } -> ());
 request!(struct Repeat { item: u64, period: Duration } -> ());
 request!(struct Cancel(u64) -> ());
 request!(
-    /// The reminder of an item. It panics for 13.
+    /// The reminder of an item. Some keys misbehave in its handler.
     struct Ring(u64) -> ()
 );
 request!(struct Delete -> ());
@@ -87,7 +87,16 @@ impl Journal {
 
     async fn ring(&mut self, cx: &mut Turn<Self>, Ring(item): Ring) {
         self.0.rung.push((item, cx.now().as_nanos()));
-        assert!(item != 13 || cx.key() != "unlucky", "intended");
+        match (cx.key(), item) {
+            ("panicking", 13) => panic!("intended"),
+            ("spoiling", 13) => self.0.level = f64::NAN,
+            ("deleting", 13) => {
+                cx.delete();
+                cx.remind("next", SECOND, &Ring(1));
+            }
+            ("slow", _) => cx.node().clock().sleep(SECOND).await.unwrap(),
+            _ => {}
+        }
     }
 
     async fn delete(&mut self, cx: &mut Turn<Self>, _: Delete) {

@@ -3,12 +3,13 @@
 //! The store is the only record of reminders. The node holds just those of the next moments, which it learns from
 //! regular scans and from its own saves. Waking a key that has nothing due is harmless.
 
-use std::collections::BTreeSet;
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::{join, select};
+use futures::future::{AbortHandle, AbortRegistration, Abortable, join, select};
 use libprocess::Time;
 use libprocess::remote::AskError;
 use tracing::debug;
@@ -30,7 +31,7 @@ const KEYS_MAX: usize = 8192;
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 libprocess::request!(
-    /// Has a key handle the reminders that are due. The reply is the time of its next one.
+    /// Has a key handle a reminder that is due. The reply is the time of its next one.
     pub(super) struct Wake -> Option<i64> as "libprocess.cluster.Wake"
 );
 
@@ -40,7 +41,7 @@ pub(super) struct Alarms(Signal<Agenda>);
 #[derive(Default)]
 struct Agenda {
     upcoming: BTreeSet<Due>,
-    waking: BTreeSet<RowId>,
+    waking: BTreeMap<RowId, AbortHandle>,
 }
 
 impl Agenda {
@@ -49,13 +50,15 @@ impl Agenda {
         self.upcoming.first().filter(|_| self.waking.len() < KEYS_MAX).map(|due| due.at)
     }
 
-    fn take_due(&mut self, now: i64) -> Vec<RowId> {
+    fn take_due(&mut self, now: i64) -> Vec<(RowId, AbortRegistration)> {
         let mut rows = Vec::new();
         while self.next_at().is_some_and(|at| at <= now)
             && let Some(Due { row, .. }) = self.upcoming.pop_first()
         {
-            if self.waking.insert(row.clone()) {
-                rows.push(row);
+            if let Entry::Vacant(entry) = self.waking.entry(row) {
+                let (handle, registration) = AbortHandle::new_pair();
+                rows.push((entry.key().clone(), registration));
+                entry.insert(handle);
             }
         }
         rows
@@ -67,6 +70,13 @@ impl Alarms {
     pub(super) fn note(&self, due: Due, now: Time) {
         if due.at <= millis(now + HORIZON) {
             self.0.update(|agenda| agenda.upcoming.len() < KEYS_MAX && agenda.upcoming.insert(due));
+        }
+    }
+
+    /// Stops waking a key that cannot start, which frees its place.
+    pub(super) fn call_off(&self, row: &RowId) {
+        if let Some(waking) = self.0.read(|agenda| agenda.waking.get(row).cloned()) {
+            waking.abort();
         }
     }
 }
@@ -90,7 +100,7 @@ async fn keep_scanning(shared: &Shared, database: &Database) {
     }
 }
 
-/// Passes over all rows that are due, so that keys which keep failing hold up no others.
+/// Passes over all rows that are due, so that those of other members and of keys that keep failing hide none.
 async fn scan(shared: &Shared, database: &Database) -> Result<(), StateError> {
     let agenda = &shared.storage.alarms.0;
     let until = millis(shared.node.now() + HORIZON);
@@ -117,14 +127,14 @@ async fn keep_waking(shared: &Arc<Shared>) {
             shared.node.clock().timeout(Duration::from_millis(at.abs_diff(now)), changed).await;
             continue;
         }
-        for row in agenda.update(|agenda| agenda.take_due(now)) {
-            shared.node.run(wake(Arc::clone(shared), row));
+        for (row, call_off) in agenda.update(|agenda| agenda.take_due(now)) {
+            shared.node.run(wake(Arc::clone(shared), row, call_off));
         }
     }
 }
 
-async fn wake(shared: Arc<Shared>, row: RowId) {
-    let next = match ask(&shared, &row).await {
+async fn wake(shared: Arc<Shared>, row: RowId, call_off: AbortRegistration) {
+    let next = match Abortable::new(ask(&shared, &row), call_off).await.unwrap_or(Ok(None)) {
         Ok(next) => next,
         Err(error) => {
             debug!(kind = row.kind, key = row.key, %error, "a key has not handled its reminders");

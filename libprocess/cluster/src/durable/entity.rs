@@ -10,15 +10,12 @@ use tracing::warn;
 
 use super::alarms::Wake;
 use super::record::{Record, Reminder};
-use super::row::{Row, RowError};
+use super::row::{Row, RowError, Unhandled};
 use super::turn::{Effects, Ending, millis};
 use super::{Durable, Turn, schema};
 use crate::typed::{Hosting, Visitor};
 use crate::watch::Subscribe;
 use crate::{Activation, Cluster, Error, Handles};
-
-/// The delay, in milliseconds, of a reminder that could not be handled.
-const POSTPONEMENT: i64 = 10_000;
 
 /// The process of a key of the durable kind `A`.
 pub struct Entity<A> {
@@ -47,7 +44,7 @@ impl<A: Durable> Hosting<A> for Turn<A> {
 
     fn install(cx: &mut Context<Entity<A>>) {
         A::list(cx);
-        install(cx, |entity, cx, Wake| entity.fire_reminders(cx).boxed());
+        install(cx, |entity, cx, Wake| entity.fire_next_reminder(cx).boxed());
         cx.install_request(|entity, _cx, subscribe: Subscribe| {
             entity.row.shared.watches.feeds.subscribe(&entity.row.id, subscribe, entity.saved.snapshot())
         });
@@ -86,10 +83,16 @@ fn install<A: Durable, Q: Request>(cx: &mut Context<Entity<A>>, handler: Handler
 impl<A: Durable> Process for Entity<A> {
     const ID_PREFIX: &'static str = A::NAME;
 
-    async fn on_start(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+    async fn on_start(&mut self, cx: &mut Context<Self>) -> Result<(), Failure> {
         if let Some(record) = self.row.claim().await? {
             let stored = record.snapshot();
-            *self.actor.state() = schema::decode::<A>(stored.version, &stored.state)?;
+            match schema::decode::<A>(stored.version, &stored.state) {
+                Ok(state) => *self.actor.state() = state,
+                Err(error) => {
+                    self.row.postpone_all(&record, millis(cx.now())).await?;
+                    return Err(error.into());
+                }
+            }
             self.saved = record;
         }
         self.saved.restate(A::VERSION, schema::encode::<A>(self.actor.state())?);
@@ -129,7 +132,7 @@ impl<A: Durable> Entity<A> {
                     // A state that cannot be loaded again must not replace one that can.
                     schema::decode::<A>(A::VERSION, &state)?;
                 }
-                self.save(self.saved.after(state, edits)).await
+                self.save(self.saved.after(state, edits, millis(cx.now()))).await
             }
         }
     }
@@ -142,13 +145,21 @@ impl<A: Durable> Entity<A> {
         Ok(())
     }
 
-    /// Handles each reminder that is due in a turn of its own, and returns the time of the next.
-    async fn fire_reminders(&mut self, cx: &mut Context<Self>) -> Result<Option<i64>, RowError> {
-        let now = millis(cx.now());
-        for name in self.saved.due(now) {
-            // An earlier handler may have replaced it.
-            if let Some(reminder) = self.saved.reminder(&name).filter(|it| it.due <= now).cloned() {
-                self.fire(cx, name, reminder).await?;
+    /// Handles the oldest reminder that is due, so that requests can come between two. Returns the time of the next.
+    async fn fire_next_reminder(&mut self, cx: &mut Context<Self>) -> Result<Option<i64>, RowError> {
+        if let Some((name, reminder)) = self.saved.first_due(millis(cx.now())) {
+            match self.fire(cx, &name, &reminder).await {
+                Ok(()) => self.row.shared.metrics.reminders_fired.inc(),
+                Err(error @ (RowError::Store(_) | RowError::Fenced)) => return Err(error),
+                Err(cause) => {
+                    warn!(kind = A::NAME, key = self.turn.key(), name, %cause, "postponing a reminder");
+                    self.row.shared.metrics.reminders_postponed.inc();
+                    self.save(self.saved.with_postponed(name, millis(cx.now()))).await?;
+                    // A handler that has run may have left changes that are not saved.
+                    if !matches!(cause, RowError::Unhandled(_)) {
+                        return Err(cause);
+                    }
+                }
             }
         }
         Ok(self.saved.next_due())
@@ -157,39 +168,16 @@ impl<A: Durable> Entity<A> {
     async fn fire(
         &mut self,
         cx: &mut Context<Self>,
-        name: String,
-        reminder: Reminder,
+        name: &str,
+        reminder: &Reminder,
     ) -> Result<(), RowError> {
-        let mut search = Search { reminder: &reminder, found: Err(Unhandled::Unknown) };
+        let mut search = Search { reminder, found: Err(Unhandled::Unknown(reminder.request.clone())) };
         A::list(&mut search);
-        let call = match search.found {
-            Ok(call) => call,
-            Err(cause) => {
-                let (key, request) = (self.turn.key(), &reminder.request);
-                warn!(kind = A::NAME, key, name, request, %cause, "postponing a reminder");
-                return self.postpone(cx, name, reminder).await;
-            }
-        };
-        self.turn.effects.edits.push((name.clone(), reminder.after_firing(millis(cx.now()))));
-        if AssertUnwindSafe(call(&mut self.actor, &mut self.turn)).catch_unwind().await.is_err() {
-            self.postpone(cx, name.clone(), reminder).await?;
-            return Err(RowError::Panicked(name));
-        }
-        self.finish_turn(cx).await?;
-        self.row.shared.metrics.reminders_fired.inc();
-        Ok(())
-    }
-
-    /// Lets the key's other reminders go first.
-    async fn postpone(
-        &mut self,
-        cx: &mut Context<Self>,
-        name: String,
-        reminder: Reminder,
-    ) -> Result<(), RowError> {
-        self.row.shared.metrics.reminders_postponed.inc();
-        let later = Reminder { due: millis(cx.now()).saturating_add(POSTPONEMENT), ..reminder };
-        self.save(self.saved.after(self.saved.state().clone(), vec![(name, Some(later))])).await
+        let call = search.found?;
+        self.turn.effects.edits.push((name.to_owned(), reminder.after_firing(millis(cx.now()))));
+        let handling = AssertUnwindSafe(call(&mut self.actor, &mut self.turn));
+        handling.catch_unwind().await.map_err(|_| RowError::Panicked)?;
+        self.finish_turn(cx).await
     }
 
     /// Ends the actor, so that its successor loads what is really stored. Returns the error for the caller.
@@ -208,14 +196,6 @@ type Call<A> = Box<dyn for<'a> FnOnce(&'a mut A, &'a mut Turn<A>) -> BoxFuture<'
 struct Search<'a, A> {
     reminder: &'a Reminder,
     found: Result<Call<A>, Unhandled>,
-}
-
-#[derive(Debug, thiserror::Error)]
-enum Unhandled {
-    #[error("the kind does not handle its request")]
-    Unknown,
-    #[error("its request cannot be decoded: {0}")]
-    Undecodable(String),
 }
 
 impl<A: Durable> Visitor<A> for Search<'_, A> {

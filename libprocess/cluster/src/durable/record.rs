@@ -8,10 +8,14 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::state::RECORD_BYTES_MAX;
-use crate::watch::Snapshot;
+use crate::watch::{Position, Snapshot};
 
 const FORMAT: u32 = 1;
 const REMINDERS_MAX: usize = 1000;
+
+/// The limits, in milliseconds, on the delay of reminders that could not be handled.
+const POSTPONEMENT_MIN: i64 = 10_000;
+const POSTPONEMENT_MAX: i64 = 300_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Record {
@@ -26,6 +30,8 @@ struct Header {
     version: u32,
     /// The number of changes of the state so far.
     revision: u64,
+    /// The time of the first, in milliseconds since the Unix epoch, or 0.
+    since: i64,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     reminders: BTreeMap<String, Reminder>,
 }
@@ -71,7 +77,10 @@ impl Reminder {
 
 impl Record {
     pub(super) fn new(version: u32, state: Bytes) -> Self {
-        Self { header: Header { format: FORMAT, version, revision: 0, reminders: BTreeMap::new() }, state }
+        Self {
+            header: Header { format: FORMAT, version, revision: 0, since: 0, reminders: BTreeMap::new() },
+            state,
+        }
     }
 
     pub(super) fn decode(mut bytes: Bytes) -> Result<Self, RecordError> {
@@ -108,17 +117,21 @@ impl Record {
     }
 
     pub(super) fn snapshot(&self) -> Snapshot {
-        Snapshot { revision: self.header.revision, version: self.header.version, state: self.state.clone() }
+        let Header { version, revision, since, .. } = self.header;
+        Snapshot { position: Position { since, revision }, version, state: self.state.clone() }
     }
 
     /// Returns the record after a turn, or `None` if that has changed nothing.
-    pub(super) fn after(&self, state: Bytes, edits: Vec<Edit>) -> Option<Self> {
+    pub(super) fn after(&self, state: Bytes, edits: Vec<Edit>, now: i64) -> Option<Self> {
         let is_same_state = state == self.state;
         if is_same_state && edits.is_empty() {
             return None;
         }
         let mut header = self.header.clone();
-        header.revision = header.revision.saturating_add(u64::from(!is_same_state));
+        if !is_same_state {
+            header.since = if header.revision == 0 { now } else { header.since };
+            header.revision = header.revision.saturating_add(1);
+        }
         for (name, reminder) in edits {
             match reminder {
                 Some(reminder) => header.reminders.insert(name, reminder),
@@ -132,15 +145,23 @@ impl Record {
         self.header.reminders.values().map(|reminder| reminder.due).min()
     }
 
-    /// Returns the names of the reminders that are due, oldest first.
-    pub(super) fn due(&self, now: i64) -> Vec<String> {
-        let mut due: Vec<_> = self.header.reminders.iter().filter(|(_, it)| it.due <= now).collect();
-        due.sort_by_key(|(_, reminder)| reminder.due);
-        due.into_iter().map(|(name, _)| name.clone()).collect()
+    /// Returns the oldest reminder that is due, with its name.
+    pub(super) fn first_due(&self, now: i64) -> Option<(String, Reminder)> {
+        let (name, reminder) = self.header.reminders.iter().min_by_key(|(_, reminder)| reminder.due)?;
+        (reminder.due <= now).then(|| (name.clone(), reminder.clone()))
     }
 
-    pub(super) fn reminder(&self, name: &str) -> Option<&Reminder> {
-        self.header.reminders.get(name)
+    /// Returns the record in which a reminder lets the others go first.
+    pub(super) fn with_postponed(&self, name: String, now: i64) -> Option<Self> {
+        let reminder = self.header.reminders.get(&name)?.clone();
+        let later = Reminder { due: now.saturating_add(POSTPONEMENT_MIN), ..reminder };
+        self.after(self.state.clone(), vec![(name, Some(later))], now)
+    }
+
+    /// If a reminder is due, returns when to try again to load the record. The delay grows with its lateness.
+    pub(super) fn next_attempt(&self, now: i64) -> Option<i64> {
+        let late = now.saturating_sub(self.next_due().filter(|due| *due <= now)?);
+        Some(now.saturating_add(late.clamp(POSTPONEMENT_MIN, POSTPONEMENT_MAX)))
     }
 }
 
@@ -155,31 +176,31 @@ mod tests {
     #[test]
     fn format_1_is_read_and_written() {
         let stored = concat!(
-            r#"{"format":1,"version":2,"revision":1,"reminders":{"a":{"due":9,"period":5,"request":"Close","#,
-            r#""payload":"null"},"b":{"due":7,"request":"Close","payload":"null"}}}"#,
+            r#"{"format":1,"version":2,"revision":1,"since":3,"reminders":{"a":{"due":9,"period":5,"#,
+            r#""request":"Close","payload":"null"},"b":{"due":7,"request":"Close","payload":"null"}}}"#,
             "\n[1]"
         );
         let edits = vec![("a".into(), Some(reminder(9, Some(5)))), ("b".into(), Some(reminder(7, None)))];
-        let record = Record::new(2, "[]".into()).after("[1]".into(), edits).unwrap();
+        let record = Record::new(2, "[]".into()).after("[1]".into(), edits, 3).unwrap();
         assert_eq!(record.encode().unwrap(), stored);
         assert_eq!(Record::decode(stored.into()).unwrap(), record);
-        assert_eq!((record.next_due(), record.due(9)), (Some(7), vec!["b".to_owned(), "a".to_owned()]));
+        assert_eq!([6, 9].map(|now| record.first_due(now)), [None, Some(("b".into(), reminder(7, None)))]);
     }
 
     #[test]
     fn damaged_record_and_later_format_are_refused() {
         assert!(matches!(Record::decode("".into()), Err(RecordError::Damaged(_))));
-        let later = "{\"format\":2,\"version\":1,\"revision\":0}\n1";
+        let later = "{\"format\":2,\"version\":1,\"revision\":0,\"since\":0}\n1";
         assert!(matches!(Record::decode(later.into()), Err(RecordError::Format(2))));
     }
 
     #[test]
     fn only_a_change_of_the_state_counts_as_a_revision() {
         let record = Record::new(1, "0".into());
-        assert_eq!(record.after("0".into(), vec![("absent".into(), None)]), None);
-        let reminded = record.after("0".into(), vec![("a".into(), Some(reminder(1, None)))]).unwrap();
-        assert_eq!(reminded.snapshot().revision, 0);
-        assert_eq!(reminded.after("1".into(), Vec::new()).unwrap().snapshot().revision, 1);
+        assert_eq!(record.after("0".into(), vec![("absent".into(), None)], 0), None);
+        let reminded = record.after("0".into(), vec![("a".into(), Some(reminder(1, None)))], 0).unwrap();
+        assert_eq!(reminded.snapshot().position.revision, 0);
+        assert_eq!(reminded.after("1".into(), Vec::new(), 0).unwrap().snapshot().position.revision, 1);
     }
 
     #[test]

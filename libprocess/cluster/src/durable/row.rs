@@ -33,8 +33,19 @@ pub(super) enum RowError {
     Schema(#[from] SchemaError),
     #[error(transparent)]
     Reminder(#[from] InvalidReminder),
-    #[error("the handler of the reminder '{0}' has panicked")]
-    Panicked(String),
+    #[error(transparent)]
+    Unhandled(#[from] Unhandled),
+    #[error("the handler of a reminder has panicked")]
+    Panicked,
+}
+
+/// The reason why the handler of a reminder cannot run.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Unhandled {
+    #[error("the kind does not handle the request '{0}'")]
+    Unknown(String),
+    #[error("its request cannot be decoded: {0}")]
+    Undecodable(String),
 }
 
 pub(super) struct Row {
@@ -96,6 +107,17 @@ impl Row {
         if let Some(at) = due.filter(|_| due != before.next_due()) {
             self.shared.storage.alarms.note(Due { at, row: self.id.clone() }, self.shared.node.now());
         }
+        Ok(())
+    }
+
+    /// Has the scans pass over a record that this program cannot load, and leaves it as it is.
+    pub(super) async fn postpone_all(&mut self, record: &Record, now: i64) -> Result<(), RowError> {
+        let Some(due) = record.next_attempt(now) else { return Ok(()) };
+        self.serial += 1;
+        self.change(Action::Save { serial: self.serial, record: record.encode()?, due: Some(due) }).await?;
+        self.content = Content::Known;
+        self.shared.metrics.reminders_postponed.inc();
+        self.shared.storage.alarms.call_off(&self.id);
         Ok(())
     }
 

@@ -30,25 +30,25 @@ pub(super) fn encode<A: Durable>(state: &A::State) -> Result<Bytes, SchemaError>
 
 /// Decodes a state that may be saved again, so nothing of it may be dropped.
 pub(super) fn decode<A: Durable>(version: u32, json: &[u8]) -> Result<A::State, SchemaError> {
-    if version > A::VERSION {
-        return Err(SchemaError::Newer { stored: version, own: A::VERSION });
-    }
     match read::<A>(version, json)? {
         (state, None) => Ok(state),
         (_, Some(field)) => Err(SchemaError::UnknownField(field)),
     }
 }
 
-/// Decodes as much of a state as this program knows.
+/// Decodes a state without the fields that this program does not know.
 pub(crate) fn decode_for_watcher<A: Durable>(version: u32, json: &[u8]) -> Result<A::State, SchemaError> {
     Ok(read::<A>(version, json)?.0)
 }
 
 /// Also returns a field that the type lacks.
 fn read<A: Durable>(version: u32, json: &[u8]) -> Result<(A::State, Option<String>), SchemaError> {
+    if version > A::VERSION {
+        return Err(SchemaError::Newer { stored: version, own: A::VERSION });
+    }
     let mut unknown = None;
     let note = |path: serde_ignored::Path<'_>| unknown = Some(path.to_string());
-    let state = if version >= A::VERSION {
+    let state = if version == A::VERSION {
         serde_ignored::deserialize(&mut serde_json::Deserializer::from_slice(json), note)?
     } else {
         let mut value: Value = serde_json::from_slice(json)?;

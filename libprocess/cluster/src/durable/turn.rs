@@ -107,13 +107,18 @@ impl<A: Durable> Turn<A> {
     }
 
     /// Removes the key's state and reminders from the store when the handler returns, and stops the actor. A later
-    /// request finds a new key.
+    /// request finds a new key. A reminder that the handler sets afterward fails the request.
     #[doc(alias("clear", "remove"))]
     pub fn delete(&mut self) {
-        self.effects.ending = Ending::Delete;
+        if matches!(self.effects.ending, Ending::Save) {
+            self.effects.ending = Ending::Delete;
+        }
     }
 
     fn set<Q: Request>(&mut self, name: &str, delay: Duration, period: Option<i64>, request: &Q) {
+        if matches!(self.effects.ending, Ending::Delete) {
+            return self.refuse(name, "the key is being deleted".to_owned());
+        }
         match <Q::Codec as Codec<Q>>::encode(request) {
             Ok(json) => {
                 let due = millis_up(i128::from(self.now().as_nanos()) + delay.as_nanos().cast_signed());

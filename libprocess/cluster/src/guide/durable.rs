@@ -30,22 +30,26 @@
 //! * Each load and save carries the actor's [fencing token](crate::FencingToken), so an actor that has been replaced
 //!   cannot overwrite anything.
 //! * No caller can interrupt a handler.
-//! * A key takes no space until its first change, and after [`delete`](crate::Turn::delete).
+//! * A load writes the token, so it needs a store that accepts writes. The row of a key that has no state, because it
+//!   never changed or was [deleted](crate::Turn::delete), is removed when its actor stops. A crash leaves such rows until
+//!   their keys are used again.
 //! * What a handler sends is sent at once, before the save. To send only if the change is saved, set a reminder
 //!   without a delay, and send from its handler.
 //!
 //! # Changing the state's type
 //!
 //! A load fails, and changes nothing, if the stored state has a field or a [version](crate::Durable::VERSION) that
-//! the program does not know. An older program therefore never drops what a newer one has saved.
+//! the program does not know. An older program therefore never drops what a newer one has saved. Such a key is
+//! unavailable while an older member owns it, which a rollback or a restart during an upgrade can cause.
 //!
 //! | Change | Do |
 //! |---|---|
-//! | Add a field | Give it `#[serde(default)]`. With `skip_serializing_if`, older programs can still load the keys that do not use it. |
-//! | Remove or rename a field, or change its meaning | Raise the version, and convert the JSON in [`migrate`](crate::Durable::migrate). |
+//! | Add a field | Give it `#[serde(default)]`. To keep a way back, add `skip_serializing_if`, and begin to set it only in the next release. |
+//! | Remove or rename a field, or change its meaning | Raise the version, and convert the JSON in [`migrate`](crate::Durable::migrate). There is no way back. |
 //!
 //! A key is stored in the new form with its next change. serde does not report the unknown fields of flattened
-//! structs, or of untagged and internally tagged enums, so raise the version when you change those.
+//! structs, or of untagged and internally tagged enums, so raise the version when you change those. A migration
+//! fails for an integer of more than 64 bits, so store those as strings.
 //!
 //! # Reminders
 //!
@@ -57,7 +61,9 @@
 //! * It is removed in the same write as the changes of its handler. Those happen once, but after a crash the
 //!   handler's other effects can happen again. To try something again later, set the reminder again.
 //! * Periods that pass while it cannot fire count as one.
-//! * If its handler panics, or the program does not know its request, it is put off by 10 seconds, with a warning.
+//! * A key's reminders fire oldest first, each in a turn of its own.
+//! * One that cannot be handled is put off, with a warning: by 10 seconds if its request is unknown, its handler panics
+//!   or its result cannot be stored, and by up to five minutes if its key cannot be loaded.
 //!
 //! Each member reads the due reminders from the store once a second. The others use no memory.
 //!

@@ -9,7 +9,8 @@
 //! | PostgreSQL | `postgres://USER@HOST,…/DATABASE` | `postgres` |
 //! | SQLite | `sqlite:PATH` | `sqlite`, a default |
 //!
-//! A lease store keeps one entry that outlives all nodes. Delete the prefix or path when you retire a cluster.
+//! A lease store keeps one entry that outlives all nodes. Delete the prefix or path when you retire a cluster. When
+//! you retire a durable kind, delete its [rows](crate::state#schema), or every scan reads their reminders.
 //!
 //! # etcd
 //!

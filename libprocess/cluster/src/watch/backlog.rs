@@ -8,10 +8,18 @@ use libprocess::remote::AskError;
 const STATES_MAX: usize = 1024;
 const BYTES_MAX: usize = 1 << 20;
 
+/// Identifies a state of a key, whatever its encoding.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Position {
+    /// The time of the first revision, which differs after a deletion.
+    pub(crate) since: i64,
+    pub(crate) revision: u64,
+}
+
 /// An encoded state of a key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Snapshot {
-    pub(crate) revision: u64,
+    pub(crate) position: Position,
     /// The version of the state's type.
     pub(crate) version: u32,
     pub(crate) state: Bytes,
@@ -33,14 +41,13 @@ pub(super) struct Backlog {
     interruption: Option<AskError>,
 }
 
-impl Snapshot {
-    pub(super) fn missed_since(&self, previous: Option<u64>) -> u64 {
-        match previous {
-            None => 0,
-            Some(previous) if previous < self.revision => self.revision - previous - 1,
-            // The key has been deleted, and counts from 0 again.
-            Some(previous) if previous > self.revision => self.revision,
-            Some(_) => 0,
+impl Position {
+    /// Returns the number of revisions between two positions. Of a deleted key, only the new ones can be counted.
+    pub(super) fn missed_since(self, previous: Self) -> u64 {
+        if self.since == previous.since || previous.revision == 0 {
+            self.revision.saturating_sub(previous.revision).saturating_sub(1)
+        } else {
+            self.revision
         }
     }
 }
@@ -78,7 +85,7 @@ mod tests {
     use super::*;
 
     fn state(revision: u64, bytes: usize) -> Snapshot {
-        Snapshot { revision, version: 1, state: vec![0; bytes].into() }
+        Snapshot { position: Position { since: 1, revision }, version: 1, state: vec![0; bytes].into() }
     }
 
     #[test]
@@ -93,7 +100,8 @@ mod tests {
 
     #[test]
     fn gap_is_counted_also_across_a_deletion() {
-        let previous = [None, Some(4), Some(1), Some(5), Some(9)];
-        assert_eq!(previous.map(|previous| state(5, 0).missed_since(previous)), [0, 0, 3, 0, 5]);
+        let at = |(since, revision)| Position { since, revision };
+        let previous = [(2, 4), (2, 1), (0, 0), (1, 5), (1, 9)];
+        assert_eq!(previous.map(|previous| at((2, 5)).missed_since(at(previous))), [0, 3, 4, 5, 5]);
     }
 }

@@ -133,7 +133,7 @@ impl Follower {
     /// Passes a state on, unless the watchers have it from an earlier subscription.
     pub(super) fn show(&self, snapshot: Snapshot) {
         let mut audience = self.audience.lock();
-        if audience.latest.replace(snapshot.clone()).as_ref() != Some(&snapshot) {
+        if audience.latest.replace(snapshot.clone()).is_none_or(|it| it.position != snapshot.position) {
             audience.tell(&Notice::Changed(snapshot));
         }
     }

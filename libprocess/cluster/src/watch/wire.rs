@@ -7,13 +7,13 @@
 //! |---|---|
 //! | 8 | the number of the subscription |
 //! | 1 | 1 for a state, or 0 for an interruption, which has no further fields |
-//! | 8, 4 | the revision and the version |
+//! | 8, 8, 4 | the time of the first revision, the revision and the version |
 //! | 4 + length | the state, after its length |
 
 use bytes::{Buf, BufMut, Bytes};
 use libprocess::remote::AskError;
 
-use super::backlog::{Notice, Snapshot};
+use super::backlog::{Notice, Position, Snapshot};
 
 libprocess::request!(
     /// Has a key send its state and its changes to a session. The reply says whether its owner has that session.
@@ -31,9 +31,10 @@ pub(super) fn decode_numbers(bytes: &[u8]) -> impl Iterator<Item = u64> {
 
 pub(super) fn put_notice(bytes: &mut Vec<u8>, number: u64, notice: &Notice) {
     bytes.put_u64(number);
-    let Notice::Changed(Snapshot { revision, version, state }) = notice else { return bytes.put_u8(0) };
+    let Notice::Changed(Snapshot { position, version, state }) = notice else { return bytes.put_u8(0) };
     bytes.put_u8(1);
-    bytes.put_u64(*revision);
+    bytes.put_i64(position.since);
+    bytes.put_u64(position.revision);
     bytes.put_u32(*version);
     bytes.put_u32(state.len() as u32);
     bytes.put_slice(state);
@@ -45,13 +46,13 @@ pub(super) fn take_notice(bytes: &mut Bytes) -> Option<(u64, Notice)> {
     if bytes.try_get_u8().ok()? == 0 {
         return Some((number, Notice::Interrupted(AskError::Abandoned)));
     }
-    let revision = bytes.try_get_u64().ok()?;
+    let position = Position { since: bytes.try_get_i64().ok()?, revision: bytes.try_get_u64().ok()? };
     let version = bytes.try_get_u32().ok()?;
     let length = bytes.try_get_u32().ok()? as usize;
     // A copy, because a slow watcher would otherwise hold the whole reply.
     let state = Bytes::copy_from_slice(bytes.get(..length)?);
     bytes.advance(length);
-    Some((number, Notice::Changed(Snapshot { revision, version, state })))
+    Some((number, Notice::Changed(Snapshot { position, version, state })))
 }
 
 #[cfg(test)]
@@ -60,7 +61,11 @@ mod tests {
 
     #[test]
     fn notice_round_trips_and_truncation_is_rejected() {
-        let notice = Notice::Changed(Snapshot { revision: 3, version: 2, state: "[]".into() });
+        let notice = Notice::Changed(Snapshot {
+            position: Position { since: 4, revision: 3 },
+            version: 2,
+            state: "[]".into(),
+        });
         let mut bytes = Vec::new();
         put_notice(&mut bytes, 7, &notice);
         let mut bytes = Bytes::from(bytes);

@@ -61,17 +61,60 @@ fn periodic_reminder_goes_on_through_a_move_until_it_is_canceled() {
 }
 
 #[test]
-fn reminder_that_panics_is_kept_and_holds_up_no_other() {
+fn reminder_that_fails_is_kept_and_holds_up_no_other() {
     let sim = &mut Simulation::new(0);
     sim.tolerate_panics();
     let stores = Stores::new(sim);
-    let journal = stores.member(sim).journals.get("unlucky");
-    wait(sim, journal.ask(&Remind { item: 13, delay: SECOND })).unwrap();
-    wait(sim, journal.ask(&Remind { item: 14, delay: SECOND })).unwrap();
-    sim.run_for(LIMIT);
-    assert_eq!(rung(sim, &journal), [14]);
-    let record = stores.states.record("journals", "unlucky").unwrap();
-    assert!(String::from_utf8_lossy(&record).contains(r#""request":"Ring","payload":"13""#));
+    let journals = stores.member(sim).journals;
+    for key in ["panicking", "spoiling", "deleting"] {
+        let journal = journals.get(key);
+        wait(sim, journal.ask(&Remind { item: 13, delay: SECOND })).unwrap();
+        wait(sim, journal.ask(&Remind { item: 14, delay: SECOND })).unwrap();
+        sim.run_for(15 * SECOND);
+        assert_eq!(rung(sim, &journal), [14], "{key}");
+        let record = stores.states.record("journals", key).unwrap();
+        assert!(String::from_utf8_lossy(&record).contains(r#""request":"Ring","payload":"13""#));
+    }
+}
+
+#[test]
+fn request_comes_between_the_reminders_of_a_backlog() {
+    let sim = &mut Simulation::new(0);
+    let journal = Stores::new(sim).member(sim).journals.get("slow");
+    (0..10).for_each(|item| assert!(journal.tell(&Remind { item, delay: SECOND })));
+    sim.run_for(2 * SECOND);
+    assert!((1..=2).contains(&rung(sim, &journal).len()));
+    sim.run_for(10 * SECOND);
+    assert_eq!(rung(sim, &journal), Vec::from_iter(0..10));
+}
+
+#[test]
+fn key_that_cannot_be_loaded_is_woken_rarely_delays_no_leave_and_keeps_its_reminder() {
+    #[derive(Default, Serialize, Deserialize)]
+    struct Older {}
+    kind!(durable Older as "journals" {});
+
+    impl Durable for Older {
+        type State = Self;
+
+        fn state(&mut self) -> &mut Self {
+            self
+        }
+    }
+
+    let sim = &mut Simulation::new(0);
+    let stores = Stores::new(sim);
+    let newer = stores.member(sim);
+    wait(sim, newer.journals.get("a").ask(&Remind { item: 1, delay: 5 * SECOND })).unwrap();
+    wait(sim, newer.cluster.leave()).unwrap();
+    let commits = stores.states.commits();
+    let (_, older, _) = Stores::join(sim, stores.builder(), |it| it.register(IDLE, |_| Older {}).unwrap());
+    sim.run_for(30 * SECOND);
+    assert!(stores.states.commits() - commits <= 6, "{}", stores.states.commits() - commits);
+    assert_eq!(sim.wait(TTL, older.leave()), Some(Ok(())));
+    let journal = stores.member(sim).journals.get("a");
+    sim.run_for(30 * SECOND);
+    assert_eq!(rung(sim, &journal), [1]);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Loading, saving and migrating.
 
+use futures::StreamExt;
 use futures::future::join_all;
 use libprocess::prelude::*;
 use libprocess::remote::AskError;
@@ -178,6 +179,11 @@ fn state_is_migrated_and_no_program_drops_what_it_does_not_know() {
     assert_eq!(wait(sim, counters.get("a").ask(&Count)), Ok(2));
     sim.run_for(2 * IDLE);
     assert_eq!(wait(sim, counters.get("a").ask(&Count)), Ok(3));
+    wait(sim, cluster.leave()).unwrap();
+
+    let (_, cluster, _) = Stores::join(sim, stores.builder(), versioned);
+    let mut watch = stores.client(sim).journals.get("a").watch();
+    assert!(matches!(wait(sim, watch.next()), Some(Err(AskError::InvalidReply(_)))));
     wait(sim, cluster.leave()).unwrap();
 
     let older = stores.member(sim).journals.get("a");
