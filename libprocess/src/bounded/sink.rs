@@ -150,7 +150,7 @@ impl dyn Capacity {
             return Ok(());
         }
         if let Some(node) = &node {
-            node.note_abandoned_work();
+            node.note_abandoned_work(&"a message that waited for a place in a mailbox");
         }
         Err(Refused::Ended)
     }

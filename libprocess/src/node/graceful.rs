@@ -1,9 +1,10 @@
 //! Graceful shutdown of a node.
 
 use std::collections::HashSet;
+use std::fmt::Display;
 use std::pin::Pin;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use libprocess_stout::Time;
@@ -34,8 +35,8 @@ pub(super) struct Drain {
     draining: watch::Sender<bool>,
     /// The same for deferred replies. Its value has no meaning.
     replies: watch::Sender<bool>,
-    /// Whether a reply, a queued message or the stop of an actor has been abandoned since then.
-    has_abandoned_work: AtomicBool,
+    /// The first reply, queued message or stop of an actor that has been abandoned since then.
+    first_loss: OnceLock<String>,
     stops: Mutex<Option<Stops>>,
     handovers: Mutex<Vec<Handover>>,
     /// Whether there are handovers, and no graceful shutdown has passed them yet.
@@ -120,11 +121,11 @@ impl Node {
                 node.network().flush().await;
             }
             node.shutdown_within(Some(STUCK_AFTER)).await;
-            let has_abandoned_work = node.inner.drain.has_abandoned_work.load(Ordering::Acquire);
-            if stopped && has_abandoned_work {
-                warn!("graceful shutdown abandoned a reply, a queued message or the stop of an actor");
+            let first_loss = node.inner.drain.first_loss.get();
+            if stopped && let Some(first) = first_loss {
+                warn!(first, "graceful shutdown abandoned a reply, a queued message or the stop of an actor");
             }
-            stopped && !has_abandoned_work
+            stopped && first_loss.is_none()
         });
         shutdown
     }
@@ -205,7 +206,7 @@ impl Node {
             Err(error) => error.to_string(),
         };
         warn!(cause, "a handover has failed");
-        self.note_abandoned_work();
+        self.note_abandoned_work(&"a handover");
     }
 
     #[cfg(feature = "remote")]
@@ -268,7 +269,7 @@ impl Node {
             |stops: &Stops| recipient.is_none_or(|it| stops.actors.contains(&std::ptr::from_ref(it).addr()));
         if runner::is_in_handler()
             && self.inner.drain.stops.lock().as_ref().is_some_and(was_running)
-            && !self.inner.drain.has_abandoned_work.swap(true, Ordering::AcqRel)
+            && self.inner.drain.first_loss.set(format!("a message to {to}")).is_ok()
         {
             warn!(%to, "an actor has sent a message to one that the shutdown had already stopped");
         }
@@ -367,16 +368,16 @@ impl Node {
         take_abandoned_reply();
         let output = hook();
         if take_abandoned_reply() {
-            self.note_abandoned_work();
+            self.note_abandoned_work(&"a reply in a stop hook");
         }
         output
     }
 
     /// Makes a graceful shutdown that is in progress report a failure.
     #[cold]
-    pub(crate) fn note_abandoned_work(&self) {
+    pub(crate) fn note_abandoned_work(&self, what: &dyn Display) {
         if self.is_draining() {
-            self.inner.drain.has_abandoned_work.store(true, Ordering::Release);
+            self.inner.drain.first_loss.get_or_init(|| what.to_string());
         }
     }
 }

@@ -96,7 +96,9 @@ impl Shared {
     /// Records that the exiting actor has lost its state, a message or a reply, for any shutdown that it is part of.
     #[cold]
     pub(crate) fn note_lost_work(&self) {
-        self.node.note_abandoned_work();
+        if self.node.is_draining() {
+            self.node.note_abandoned_work(&format_args!("the work of {}", self.upid()));
+        }
         if let Some(transitions) = self.transitions() {
             transitions.has_lost_work.store(true, Ordering::Release);
         }

@@ -94,7 +94,7 @@ impl<P: Process> KeptMailbox<P> {
         let lost = state.backlog.take();
         drop(state);
         if let Some(node) = node.filter(|_| !lost.entries.is_empty()) {
-            node.note_abandoned_work();
+            node.note_abandoned_work(&"the kept mailbox of a supervised actor");
         }
         if let Some(instance) = instance {
             lost.entries.iter().for_each(|_| instance.shared.dead_letter(DeadLetterReason::Terminated));

@@ -272,7 +272,7 @@ impl<P: Process> WorkQueue<P> {
     pub(super) fn discard(&self, lost: Lost<P>) {
         let messages = lost.entries.iter().filter(|entry| !entry.is_withdrawn()).count();
         if messages > 0 && self.managed.is_shutting_down() {
-            self.managed.node.note_abandoned_work();
+            self.managed.node.note_abandoned_work(&format_args!("the queue of a '{}' actor", P::ID_PREFIX));
             let mut state = self.managed.state.lock();
             // A manager that gives up has counted them.
             if state.phase != Phase::Stopped {

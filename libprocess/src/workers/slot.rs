@@ -110,7 +110,7 @@ impl<P: Process> Slot<P> {
         }
         if unclean.is_some() {
             self.queue.state.lock().failed_workers += 1;
-            managed.node.note_abandoned_work();
+            managed.node.note_abandoned_work(&format_args!("the state of a '{}' actor", P::ID_PREFIX));
         }
         let has_lost_work = unclean.is_some() || worker.shared.has_lost_work();
         if has_lost_work && let Some(group) = self.queue.factory.group() {
