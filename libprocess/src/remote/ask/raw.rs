@@ -181,8 +181,8 @@ impl RawRequest {
     /// that expires or is canceled frees its place at once.
     pub fn forward<P: Process>(mut self, to: &impl Address<P>, admission: impl Admission) {
         if let Some(routed) = &mut self.0.routed {
- routed.admission = Some(Box::new(admission));
- }
+            routed.admission = Some(Box::new(admission));
+        }
         let sink = to.next_mailbox().0;
         let permit = match <dyn Capacity>::try_reserve(&*sink) {
             Ok(permit) => permit,

@@ -86,7 +86,12 @@ impl IncomingRequest {
     }
 
     /// Decodes the request, and replies with the outcome of the future that `handler` returns.
-    pub(in crate::remote) fn respond<P: Process, Q: Request>(mut self, cx: &mut Context<P>, replies: Replies, handler: impl FnOnce(&mut Context<P>, Q) -> Future<Q::Reply>) {
+    pub(in crate::remote) fn respond<P: Process, Q: Request>(
+        mut self,
+        cx: &mut Context<P>,
+        replies: Replies,
+        handler: impl FnOnce(&mut Context<P>, Q) -> Future<Q::Reply>,
+    ) {
         let encode = |reply| {
             <Q::Codec as Codec<Q::Reply>>::encode(&reply)
                 .map(Bytes::from)
@@ -112,7 +117,12 @@ impl IncomingRequest {
 
     /// Unlike [`Future::then`], this also sends a result that follows a cancellation, whose caller may still be there.
     /// The guards are dropped afterward.
-    fn reply_with<R: Send + 'static>(self, outcome: Future<R>, encode: fn(R) -> Outcome, guards: impl Send + 'static) {
+    fn reply_with<R: Send + 'static>(
+        self,
+        outcome: Future<R>,
+        encode: fn(R) -> Outcome,
+        guards: impl Send + 'static,
+    ) {
         let Self { reply, routed, .. } = self;
         reply.follow(&outcome);
         outcome.on_any(move |outcome| {
@@ -217,8 +227,7 @@ impl Node {
         });
         let EncodedRequest { name, payload, if_gone, timeout } = request;
         let deadline = self.now() + timeout;
-        let request =
-            IncomingRequest { name, payload, if_gone, deadline, reply, routed };
+        let request = IncomingRequest { name, payload, if_gone, deadline, reply, routed };
         match recipient {
             Recipient::Process(process) => process.request(Box::new(request)),
             Recipient::Router(router) => RawRequest(request).route(&router),
