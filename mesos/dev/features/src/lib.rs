@@ -7,4 +7,4 @@
 #![forbid(unsafe_code)]
 
 // Cargo would report these dependencies as unused.
-use {either as _, getrandom as _, libprocess as _, rand_core as _, tonic as _, zerocopy as _};
+use {digest as _, either as _, getrandom as _, libprocess as _, rand_core as _, tonic as _, zerocopy as _};
