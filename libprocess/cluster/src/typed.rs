@@ -55,11 +55,12 @@ use crate::{Activation, Cluster, Error, Keys};
 /// # use libprocess::request;
 /// # use libprocess_cluster::{Cluster, kind};
 /// request!(struct Visit -> ());
+/// request!(struct Like -> ());
 /// request!(struct Delete -> ());
 /// # struct Page;
 /// # impl Process for Page {}
-/// # impl Page { async fn visit(&mut self, _cx: &mut Context<Self>, _: Visit) {} }
-/// kind!(Page as "pages" { Visit => visit });
+/// # impl Page { async fn count<Q>(&mut self, _cx: &mut Context<Self>, _: Q) {} }
+/// kind!(Page as "pages" { Visit => count, Like => count });
 ///
 /// fn delete(cluster: &Cluster) {
 ///     cluster.kind::<Page>().get("/index").tell(&Delete);

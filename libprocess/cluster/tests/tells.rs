@@ -79,7 +79,7 @@ impl Process for Writer {
                 }
                 Note::Nothing => {}
                 Note::Fail => {
-                    cx.terminate();
+                    cx.pid().terminate();
                     std::future::pending().await
                 }
                 Note::Hang => std::future::pending().await,
