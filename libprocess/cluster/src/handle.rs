@@ -203,7 +203,8 @@ impl ClusterPid {
     }
 
     async fn ask_after_tells(&self, message: Result<Message, AskError>) -> Result<Bytes, AskError> {
-        let (message, clock) = (message?, self.shared().node.clock());
+        let message = message?;
+        let clock = self.shared().node.clock();
         let mut pending = self.shared().outbox.begin_ask(&self.id)?;
         let mut timeout = self.timeout;
         if pending.is_behind_tells
@@ -222,7 +223,8 @@ impl ClusterPid {
     /// Sends a request until an owner takes it.
     async fn deliver(&self, message: &Message, timeout: Duration) -> Result<(Bytes, Arc<Route>), AskError> {
         let shared = &**self.shared();
-        let (mut search, began) = (Search::new(shared, &self.id), shared.node.now());
+        let mut search = Search::new(shared, &self.id);
+        let began = shared.node.now();
         let time_left = || timeout.saturating_sub(shared.node.now() - began);
         let mut left = timeout;
         loop {

@@ -71,7 +71,8 @@ impl Inbox {
     }
 
     async fn run(&self, node: &Node, envelopes: Vec<Bytes>) -> Progress {
-        let (deadline, mut handled) = (node.now() + TIME_SLICE, 0);
+        let deadline = node.now() + TIME_SLICE;
+        let mut handled = 0;
         for envelope in envelopes {
             if let Err(error) = self.own_router.ask_raw(ROUTED, envelope).await {
                 return Progress { handled, stop: Some(stop_for(&error)) };

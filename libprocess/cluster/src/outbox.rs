@@ -127,7 +127,8 @@ impl Outbox {
                 return Err(AskError::Overloaded);
             }
             Pushed::First => {
-                let (sender, id) = (Arc::clone(shared), id.clone());
+                let sender = Arc::clone(shared);
+                let id = id.clone();
                 shared.node.run(async move { Courier::new(&sender, &id).run().await });
             }
             Pushed::Behind => {}

@@ -49,7 +49,9 @@ fn hash(write: &Write) -> u64 {
 impl Queue {
     /// Returns the oldest writes to rows that no other commit has.
     fn take_batch(&mut self) -> (Vec<Write>, Vec<Reply>) {
-        let (mut writes, mut replies, mut later) = (Vec::new(), Vec::new(), Vec::new());
+        let mut writes = Vec::new();
+        let mut replies = Vec::new();
+        let mut later = Vec::new();
         let mut bytes = 0;
         while writes.len() < BATCH_WRITES_MAX
             && bytes < BATCH_BYTES_MAX

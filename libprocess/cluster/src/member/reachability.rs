@@ -68,12 +68,14 @@ pub(crate) fn answer_check(shared: &Arc<Shared>, request: RawRequest) {
     if !term.is_witness() {
         return request.reject(AskError::Failed("the member has not been reached itself yet".to_owned()));
     }
-    let (node, timeout) = (shared.node.clone(), candidate.timeout.min(term.ttl));
+    let node = shared.node.clone();
+    let timeout = candidate.timeout.min(term.ttl);
     shared.node.run_io(async move {
         match reach(&node, &candidate, timeout).await {
             Ok(()) => request.reply(Bytes::new()),
             Err(error) => {
-                let (own, other) = (node.address(), candidate.address);
+                let own = node.address();
+                let other = candidate.address;
                 request.reject(AskError::Failed(format!("{own} cannot reach {other}: {error}")));
             }
         }

@@ -227,7 +227,8 @@ impl<'a> Reconciler<'a> {
         let withdrawn = self.withdrawn.iter().cloned();
         let mut held: Vec<_> = withdrawn.map(|claim| Held { claim, holding: Holding::Released }).collect();
         for shard in super::shards(self.shared) {
-            let (claim, holding) = (claim_of(&shard), shard.holding());
+            let claim = claim_of(&shard);
+            let holding = shard.holding();
             let is_gone = !view.has_claim(&claim);
             if is_gone && holding == Holding::Released {
                 self.shared.shards.write().remove(&claim.slot);

@@ -176,7 +176,8 @@ impl<'a> Courier<'a> {
 
     /// Waits for another owner, which may have a newer program. This node's own program will not change.
     async fn wait_for_upgrade(&mut self, owner: &Route, tell: &Tell, cause: &str) -> Verdict {
-        let (node, KeyId { kind, key }) = (&self.shared.node, self.id);
+        let node = &self.shared.node;
+        let KeyId { kind, key } = self.id;
         let is_local = owner.router.resolve().await.is_ok_and(|pid| pid.address() == node.address());
         if is_local || self.patience_left(tell).is_zero() {
             return Verdict::GiveUp;
@@ -201,7 +202,8 @@ impl<'a> Courier<'a> {
 
     /// The time counts from when the tell was queued, so that many such tells do not wait one after another.
     fn patience_left(&mut self, tell: &Tell) -> Duration {
-        let (now, list) = (self.shared.node.now(), self.shared.routes.read(Routes::members));
+        let now = self.shared.node.now();
+        let list = self.shared.routes.read(Routes::members);
         self.members.take_if(|seen| seen.list != list);
         let seen = self.members.get_or_insert(SeenMembers { list, since: now });
         (seen.since.max(tell.queued_at) + UPGRADE_PATIENCE).checked_duration_since(now).unwrap_or_default()
@@ -215,7 +217,8 @@ impl<'a> Courier<'a> {
 
     /// Gives up the first tells of the queue.
     fn fail(&self, tells: &[Tell], error: &dyn Display) -> Rest {
-        let (KeyId { kind, key }, count) = (self.id, tells.len());
+        let KeyId { kind, key } = self.id;
+        let count = tells.len();
         let first = tells.first().map(|tell| tell.name);
         warn!(kind = &**kind, key = &**key, first, count, %error, "tells to a key have failed");
         self.shared.metrics.tells_failed.add(count);

@@ -167,7 +167,8 @@ impl<W> Queues<W> {
     /// Returns up to `count` of the first tells of a key, which are as urgent as the asks behind them.
     pub(super) fn batch(&self, id: &KeyId, count: usize) -> (Vec<Tell>, Urgency) {
         let Some(queue) = self.by_key.get(id) else { return (Vec::new(), Urgency::Deferrable) };
-        let (mut tells, mut bytes) = (Vec::with_capacity(count.min(queue.tells.len())), 0);
+        let mut tells = Vec::with_capacity(count.min(queue.tells.len()));
+        let mut bytes = 0;
         for tell in queue.tells.iter().take(count) {
             bytes += tell.payload.len();
             if bytes > BATCH_BYTES_MAX && !tells.is_empty() {
@@ -248,7 +249,8 @@ mod tests {
 
     #[test]
     fn ask_waits_for_the_earlier_tells_only_and_lends_them_its_urgency() {
-        let (mut queues, id) = (Queues::default(), key(0));
+        let mut queues = Queues::default();
+        let id = key(0);
         assert!(queues.wait(&id, Urgency::Ordinary, "early").is_none());
         assert_eq!(queues.push(&id, tell(1)), Pushed::First);
         assert_eq!(queues.batch(&id, 1).1, Urgency::Deferrable);
@@ -266,7 +268,8 @@ mod tests {
 
     #[test]
     fn batch_is_limited_in_bytes_but_takes_one_tell_of_any_size() {
-        let (mut queues, id) = (Queues::<()>::default(), key(0));
+        let mut queues = Queues::<()>::default();
+        let id = key(0);
         for bytes in [BATCH_BYTES_MAX + 1, BATCH_BYTES_MAX - 1, 1, 1] {
             queues.push(&id, tell(bytes));
         }

@@ -137,7 +137,8 @@ impl Lease for Session {
 
     fn remove<'a>(&'a self, name: &'a str, revision: u64) -> StoreFuture<'a, ()> {
         Box::pin(async move {
-            let (client, path) = (self.client().await?, self.path(name));
+            let client = self.client().await?;
+            let path = self.path(name);
             // A delete cannot depend on the revision. Only this session removes its nodes, and its requests are ordered,
             // so the check still holds afterward. A permanent entry may have been removed and created again in between,
             // but whatever has made it obsolete applies to its name.

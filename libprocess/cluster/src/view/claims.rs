@@ -100,7 +100,8 @@ impl View {
         held.iter().for_each(|held| held_by_shard.entry(held.claim.slot.shard).or_default().push(held));
         let mut steps = Vec::new();
         for shard in 0..self.shards {
-            let (queue, wanted) = (self.queue(shard), self.wanted(shard, &kinds));
+            let queue = self.queue(shard);
+            let wanted = self.wanted(shard, &kinds);
             let is_claimed = |(member, slot): &(u64, Slot)| {
                 queue.iter().any(|claim| claim.lease == *member && claim.slot == *slot)
             };
