@@ -25,10 +25,22 @@ use libprocess::{Node, request};
 use libprocess_cluster::{Cluster, Durable, Handles, Turn, TypedKeys, kind, state, store};
 use serde::{Deserialize, Serialize};
 
-request!(struct Open { seconds: u32 } -> Result<(), String>);
-request!(struct Bid { bidder: String, cents: u64 } -> Result<(), String>);
+request!(struct Open { seconds: u32 } -> Result<(), Refusal>);
+request!(struct Bid { bidder: String, cents: u64 } -> Result<(), Refusal>);
 request!(struct Close -> ());
-request!(struct Show -> Result<Lot, String>);
+request!(struct Show -> Result<Lot, Refusal>);
+
+#[derive(Debug, Serialize, Deserialize, thiserror::Error)]
+enum Refusal {
+    #[error("the lot already exists")]
+    Exists,
+    #[error("there is no such lot")]
+    Unknown,
+    #[error("the lot is not open")]
+    NotOpen,
+    #[error("a bid must exceed {0} cents")]
+    TooLow(u64),
+}
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 struct Lot {
@@ -50,21 +62,21 @@ impl Durable for Lot {
 }
 
 impl Lot {
-    async fn open(&mut self, cx: &mut Turn<Self>, Open { seconds }: Open) -> Result<(), String> {
+    async fn open(&mut self, cx: &mut Turn<Self>, Open { seconds }: Open) -> Result<(), Refusal> {
         if self.closes_at.is_some() {
-            return Err("the lot already exists".to_owned());
+            return Err(Refusal::Exists);
         }
         self.closes_at = Some(cx.now().as_secs_f64() + f64::from(seconds));
         cx.remind("close", Duration::from_secs(seconds.into()), &Close);
         Ok(())
     }
 
-    async fn bid(&mut self, cx: &mut Turn<Self>, bid: Bid) -> Result<(), String> {
+    async fn bid(&mut self, cx: &mut Turn<Self>, bid: Bid) -> Result<(), Refusal> {
         if self.is_closed || self.closes_at.is_none_or(|end| end <= cx.now().as_secs_f64()) {
-            return Err("the lot is not open".to_owned());
+            return Err(Refusal::NotOpen);
         }
         if bid.cents <= self.cents {
-            return Err(format!("a bid must exceed {} cents", self.cents));
+            return Err(Refusal::TooLow(self.cents));
         }
         self.leader = Some(bid.bidder);
         self.cents = bid.cents;
@@ -75,8 +87,8 @@ impl Lot {
         self.is_closed = true;
     }
 
-    async fn show(&mut self, _cx: &mut Turn<Self>, _: Show) -> Result<Lot, String> {
-        self.closes_at.map(|_| self.clone()).ok_or_else(|| "there is no such lot".to_owned())
+    async fn show(&mut self, _cx: &mut Turn<Self>, _: Show) -> Result<Lot, Refusal> {
+        self.closes_at.map(|_| self.clone()).ok_or(Refusal::Unknown)
     }
 }
 
@@ -84,13 +96,14 @@ type Lots = State<TypedKeys<Lot>>;
 
 async fn ask<Q, T: Serialize>(State(lots): Lots, Path(name): Path<String>, Json(request): Json<Q>) -> Response
 where
-    Q: Request<Reply = Result<T, String>>,
+    Q: Request<Reply = Result<T, Refusal>>,
     Lot: Handles<Q>,
 {
     let reply = lots.get(name).ask(&request);
     match reply.await {
         Ok(Ok(reply)) => Json(reply).into_response(),
-        Ok(Err(refusal)) => (StatusCode::CONFLICT, refusal).into_response(),
+        Ok(Err(Refusal::Unknown)) => StatusCode::NOT_FOUND.into_response(),
+        Ok(Err(refusal)) => (StatusCode::CONFLICT, refusal.to_string()).into_response(),
         Err(error) if error.handler_may_have_run() => {
             (StatusCode::BAD_GATEWAY, error.to_string()).into_response()
         }

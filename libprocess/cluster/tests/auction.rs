@@ -94,6 +94,7 @@ impl Events {
 async fn auction_runs_alone_and_closes_a_lot_after_a_crash() {
     let directory = tempfile::tempdir().unwrap();
     let server = Server::start(directory.path(), &[]).await;
+    assert_eq!(call(server.address, "vase", None).await.unwrap().0, 404);
     open(server.address, "vase", 3600).await;
     let mut events = Events::of(server.address, "vase").await;
     assert_eq!(events.find(|_| true).await["cents"], 0);
